@@ -1,7 +1,8 @@
 /** Sees every call that a container of the project receives, and decides on each write before it is delivered. */
+import { setTimeout as delay } from 'node:timers/promises';
 import type { GatedCall, GateEvent, GateVerdict } from '#protocol/call-gate.ts';
 import { HOST } from '#core/compose/resilience/edge.ts';
-import { callKey } from '#core/compose/resilience/experiments/normal-outcome.ts';
+import { callKey, isWrite } from '#core/compose/resilience/experiments/normal-outcome.ts';
 import type { ExperimentCall } from '#core/compose/resilience/recording/experiment-events.ts';
 import type { ProjectSession } from '../project/project-session.ts';
 import type { Tap } from '../tap/tap.ts';
@@ -31,6 +32,8 @@ type Open = { seen: SeenCall; sinceMs: number; isHeld: boolean; isAwaited: boole
 
 /** A call that has had no response for this long is taken for a stream. */
 const STREAM_MS = 5_000;
+/** A write that takes longer is waiting for a lock. */
+const WRITE_MS_MAX = 10_000;
 const ISSUING_MAX = 100;
 
 export class Gates {
@@ -90,6 +93,15 @@ export class Gates {
       ms: Date.now() - this.#activeMs,
       isInStore: this.#awaited.some(({ seen }) => stores.includes(seen.call.to)),
     };
+  }
+
+  /** Waits for the writes that these stores are executing now. On a busy disk, one commit can take seconds. */
+  async untilWritten(stores: readonly string[]): Promise<void> {
+    for (const { seen, sinceMs } of this.#awaited) {
+      const leftMs = sinceMs + WRITE_MS_MAX - Date.now();
+      if (leftMs > 0 && isWrite(seen.call) && stores.includes(seen.call.to))
+        await Promise.race([seen.ended, delay(leftMs, undefined, { ref: false })]);
+    }
   }
 
   /** Runs `work` while the calls of these containers to those others arrive late. */

@@ -318,14 +318,17 @@ class Trial {
   }
 
   async #observe(responses: Response[]): Promise<Experiment> {
-    const { stores, values, writes, signal } = this.#bench;
+    const { stores, gates, setting, values, writes, signal } = this.#bench;
     const { prepared } = this.#before;
     const hidden = writes.hiddenStoreOf(this.#plan.write);
     const respondedMs = Date.now();
+    // When the wait was first found to be over. A late job's last write ends it, and may have been missed by that very read.
+    let dueMs = Infinity;
     for (;;) {
       await untilQuiet(this.#bench, 0, this.#quietMsAfter(this.#plan.sent));
       const shown = await this.#shown();
       const count = this.#seen.length;
+      await gates.untilWritten(setting.stores);
       const rows = await stores.changes();
       const readBack = shown && hidden !== undefined ? asChangesOf(hidden, shown) : [];
       const changes = [...values.encode(rows, { prepared, issued: this.#issued }), ...readBack];
@@ -349,8 +352,10 @@ class Trial {
       };
       // A fault that has not met its call may still meet it in a job.
       const leftMs = Math.max(this.#timing.patienceMs(draft), this.#isInForce ? 0 : 2 * this.#timing.jobsMs) - waitedMs;
-      const isStale = this.#seen.slice(count).some(({ call }) => !this.#bench.gates.background.has(callKey(call)));
-      if (leftMs <= 0 && (!isStale || leftMs <= -BUSY_MS)) return draft;
+      const missed = this.#seen.slice(count).filter(({ call }) => !gates.background.has(callKey(call)));
+      dueMs = leftMs > 0 ? Infinity : Math.min(dueMs, waitedMs);
+      const overdueMs = missed.some(({ call }) => isWrite(call)) ? waitedMs - dueMs : -leftMs;
+      if (leftMs <= 0 && (missed.length === 0 || overdueMs >= BUSY_MS)) return draft;
       const isRefused = this.#plan.action?.isRetried && !responses[1]?.isAcknowledged;
       await delay(Math.max(POLL_MS, Math.min(leftMs, isRefused ? RETRY_MS : READ_MS)), undefined, { signal });
       if (isRefused && leftMs > 0) responses = responses.with(1, await this.#retry());

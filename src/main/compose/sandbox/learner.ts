@@ -74,7 +74,8 @@ export class Learner {
     if (!this.#isRepeated(second) && (await this.#findFreshCopy(write))) return this.learn(write, drained);
     const normal = new NormalOutcome(experiments.setting, [first, second], [idle]);
     // The job of a rare schedule has fallen into the first repeat by chance.
-    if (mayBeLate && first.lateMs > POLL_PERIOD_MS && second.lateMs <= POLL_PERIOD_MS)
+    const lacksJob = unservedIn(alone, second).some(({ isJob }) => isJob);
+    if (mayBeLate && lacksJob && first.lateMs > POLL_PERIOD_MS && second.lateMs <= POLL_PERIOD_MS)
       return this.#learnAsPrompt(write, drained);
     if (hasStrayCalls(normal, [first, idle, second]) && (await this.#findsBackground()))
       return this.learn(write, drained);

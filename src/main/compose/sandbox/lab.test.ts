@@ -1,0 +1,61 @@
+import { setImmediate } from 'node:timers/promises';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import type { GateEvent } from '#protocol/call-gate.ts';
+import { Values } from '#core/compose/resilience/experiments/encode.ts';
+import { inserted } from '#core/compose/resilience/experiments/experiments.testing.ts';
+import type { Bench } from './bench.ts';
+import { Gates } from './gates.ts';
+import { runExperiment } from './lab.ts';
+
+/** Runs a write until its job's call is seen. `onRead` runs after each read has taken its rows, and begins such a call with `write`. */
+async function rowsAfter(onRead: (reads: number, write: () => () => void) => void): Promise<number> {
+  let [reads, calls, rows, nowMs] = [0, 0, 0, 0];
+  // Each look at the clock takes a while, as on a busy machine.
+  const clock = vi.spyOn(Date, 'now').mockImplementation(() => (nowMs += 100));
+  onTestFinished(() => clock.mockRestore());
+  let emit: (event: GateEvent) => void;
+  const tap = { gate: async (_: unknown, listener: typeof emit) => (emit = listener), decide: () => undefined };
+  const taps = { listeningPorts: () => [], tapOf: async () => tap, ignoredAddresses: new Set() };
+  const session = { containers: [{ node: 'db', container: { addresses: [] } }], taps, find: () => undefined };
+  const gates = new Gates(session as never, { connects: () => false } as never);
+  await gates.refresh();
+  const write = () => {
+    const id = (calls += 1);
+    emit({ type: 'call', atMs: nowMs, call: { id, role: 'write', response: 'prompt' } } as GateEvent);
+    return () => ((rows += 1), emit({ type: 'ended', atMs: nowMs, id }));
+  };
+  const changes = async () => {
+    const taken = Array.from({ length: rows }, (_, id) => inserted('scans', { id }));
+    nowMs += 3_000;
+    onRead((reads += 1), write);
+    await setImmediate();
+    return taken;
+  };
+  const bench = {
+    gates,
+    values: new Values(),
+    setting: { stores: ['db'], keyStores: [] },
+    late: { polls: new Map() },
+    services: { awaitRunning: async () => undefined },
+    stores: { restore: async () => undefined, changes },
+    writes: { stateOf: () => 0, begin: async () => null, hiddenStoreOf: () => undefined },
+  } as unknown as Bench;
+  const experiment = await runExperiment(
+    bench,
+    { write: 0, sent: [] },
+    { patienceMs: (draft) => (draft.calls.length > 0 ? 0 : 11_000), jobsMs: 0, lagMs: 0 },
+  );
+  return experiment.changes.length;
+}
+
+test('reads again if a late job has written during the last read', async () => {
+  expect(await rowsAfter((reads, write) => reads === 1 && write()())).toBe(1);
+});
+
+test('waits for a write that the store takes seconds to execute', async () => {
+  expect(await rowsAfter((reads, write) => reads === 1 && setTimeout(write(), 300))).toBe(1);
+});
+
+test('ends although the application never stops writing', async () => {
+  expect(await rowsAfter((_, write) => write()())).toBe(1);
+});
