@@ -9,7 +9,7 @@ import { englishText, joinMessages } from '#core/compose/resilience/texts/texts.
 /** The faults that are tried together, write by write. */
 const ROUNDS: WriteFault[][] = [['cut', 'twice'], ['pair'], ['kill']];
 
-/** Each line comes with a key, under which it is printed once. */
+/** Each line comes with a key, under which it is printed once. A verdict that a late job has changed is printed again. */
 export function writeProgressLines({ writes = [], sandbox }: ResilienceReport): { key: string; line: string }[] {
   const chosen = writes.filter((row) => !isExcluded(row));
   const rounds = ROUNDS.map((round) => round.filter((fault) => sandbox?.faults.includes(fault)));
@@ -27,7 +27,7 @@ export function writeProgressLines({ writes = [], sandbox }: ResilienceReport): 
     })),
     ...chosen.flatMap((row, index) =>
       resultsOf(row).map((result) => ({
-        key: `${row.request} ${result.split(' ')[0]}`,
+        key: `${row.request} ${result}`,
         line: `${index + 1} of ${chosen.length}  ${row.request}  ${result}`,
       })),
     ),

@@ -14,7 +14,7 @@ export type Bench = {
   services: Services;
   values: Values;
   setting: Pick<Setting, 'stores' | 'keyStores'>;
-  /** The polls that come only every few seconds, each with its queue, and the late writes of the smoke test's jobs. */
+  /** The polls that come only every few seconds, each with its queue, and the smoke test's writes that followed a silence. */
   late: { polls: ReadonlyMap<string, string>; writes: readonly TimedCall[] };
   signal: AbortSignal;
   writes: Writes;

@@ -112,10 +112,11 @@ class Trial {
     if (action.type === 'cut-always') return this.#cutAgain(call);
     if (this.#hold.later > 0) return this.#areBothHeld ? this.#hold.verdict : 'pass';
     if (action.type === 'lag' || action.type === 'read-around') return ((this.#isInForce = true), 'pass');
-    if (action.type === 'cut-before' || action.type === 'kill') call.isUnserved = true;
-    if (action.type !== 'cut-before' && action.type !== 'cut-after') return this.#hold.verdict;
+    const type = action.type === 'cut-commit' ? 'cut-before' : action.type;
+    if (type === 'cut-before' || type === 'kill') call.isUnserved = true;
+    if (type !== 'cut-before' && type !== 'cut-after') return this.#hold.verdict;
     this.#isInForce = true;
-    return action.type;
+    return type;
   }
 
   /** A slow poll may take the write's job once. After that it would only prolong the wait. */
@@ -164,6 +165,13 @@ class Trial {
   #callsSince(sinceMs: number): ExperimentCall[] {
     const later = this.#seen.filter(({ atMs }) => atMs > sinceMs);
     return later.toSorted((a, b) => a.atMs - b.atMs).map(({ call }) => call);
+  }
+
+  /** The reads of a plain repeat say what precedes a write, and those of a retry whether anything looks at a lock. */
+  #isRecorded(call: ExperimentCall): boolean {
+    const { action, sent } = this.#plan;
+    if (isWrite(call) || (!action && sent.length < 2)) return true;
+    return action?.isRetried === true && call.role === 'read' && this.#bench.setting.keyStores.includes(call.to);
   }
 
   /** A call that has failed may be retried at any time. */
@@ -340,10 +348,7 @@ class Trial {
         endMs: Date.now(),
         responses,
         isInForce: this.#isInForce && this.#plan.sent.every((write) => writes.isPrepared(write)),
-        // Only the plain repeats need their reads, to say what precedes a write.
-        calls: this.#callsSince(0).filter(
-          (call) => isWrite(call) || (!this.#plan.action && this.#plan.sent.length < 2),
-        ),
+        calls: this.#callsSince(0).filter((call) => this.#isRecorded(call)),
         changes,
         ...(shown && { shown }),
         ...(this.#interim && { interim: values.encode(this.#interim, { prepared }) }),

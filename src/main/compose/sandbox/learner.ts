@@ -2,6 +2,7 @@
 import { placeOf } from '#core/compose/resilience/experiments/encode.ts';
 import { unservedIn } from '#core/compose/resilience/experiments/judge.ts';
 import {
+  awaitingMs,
   expectedLateMs,
   feeds,
   hasJobWrites,
@@ -43,6 +44,8 @@ export class Learner {
   readonly #untried = new Map<number, Iterator<FreshCopy, void>>();
   /** The writes whose longer wait has caught only a timer. */
   readonly #prompt = new Set<number>();
+  /** By write, the keys of the late calls that are known to be its own. */
+  readonly #awaited = new Map<number, readonly string[]>();
   #hasWatched = false;
   /** How long a state is watched for pending jobs. A late one may wait in the state of any later write. */
   #idleMs = IDLE_MS_MIN;
@@ -90,6 +93,12 @@ export class Learner {
     );
   }
 
+  /** From now on, learning the write waits for these calls. */
+  expect(write: number, keys: readonly string[]): void {
+    this.#awaited.set(write, keys);
+    this.#prompt.delete(write);
+  }
+
   #learnAsPrompt(write: number, drained?: Experiment): Promise<ResilienceMessage | null> {
     this.#prompt.add(write);
     return this.learn(write, drained);
@@ -98,12 +107,13 @@ export class Learner {
   /** Also waits for the poll of a slow queue, and for as long as a job took in the smoke test. */
   async #firstRepeat(write: number): Promise<{ first: Experiment; mayBeLate: boolean }> {
     const { setting, late, writes, gates } = this.#context.bench;
-    const isPrompt = this.#prompt.has(write);
+    const [isPrompt, awaited] = [this.#prompt.has(write), this.#awaited.get(write)];
     // The outcome right after the response, and at the end of the usual wait.
     let seen: { early?: Experiment; usual?: Experiment } = {};
     const first = await this.#tryNamed({ write, sent: [write] }, (draft) => {
       const usualMs = rejection(draft) ? 0 : Math.min(JOBS_MS_MAX, draft.lateMs + POLL_PERIOD_MS);
       if (isPrompt || usualMs === 0) return usualMs;
+      if (awaited) return Math.max(usualMs, awaitingMs(draft, awaited));
       if (seen.early?.startMs !== draft.startMs) seen = { early: draft };
       if (draft.waitedMs >= usualMs) seen.usual ??= draft;
       const pollMs = feeds(setting, late.polls, draft) ? SLOW_PERIOD_MS : 0;
@@ -111,7 +121,7 @@ export class Learner {
       return Math.max(usualMs, pollMs, lateMs + POLL_PERIOD_MS);
     });
     // This also keeps `#learnAsPrompt` from being called a second time.
-    if (isPrompt) return { first, mayBeLate: false };
+    if (isPrompt || awaited) return { first, mayBeLate: !isPrompt };
     const { early = first, usual = first } = seen;
     const hasJob =
       hasMovedOn(early, first) || hasJobWrites(new Set([...gates.background, ...late.polls.keys()]), first);

@@ -2,10 +2,11 @@
 import { messageOf } from '#protocol/errors.ts';
 import { sharedRowsOf } from '#core/compose/resilience/experiments/encode.ts';
 import { followUpHoldsOf, staleEditsOf } from '#core/compose/resilience/experiments/follow-ups.ts';
-import { untestedAmong } from '#core/compose/resilience/experiments/late-jobs.ts';
+import { mayFollow, type TimedCall } from '#core/compose/resilience/experiments/late-jobs.ts';
 import { mayLockOut } from '#core/compose/resilience/experiments/left-locks.ts';
 import { pairsOf, unpreparedPairsOf } from '#core/compose/resilience/experiments/pairs.ts';
 import {
+  cacheCutsOf,
   cacheHoldsOf,
   cursorHoldsOf,
   cutsOf,
@@ -22,6 +23,8 @@ import { readsShowing } from '#core/compose/resilience/experiments/stale-reads.t
 import { failingInRaces, listOf } from '#core/compose/resilience/experiments/write-results.ts';
 import { message } from '#core/compose/resilience/message.ts';
 import type { ExperimentPlan, WriteFault } from '#core/compose/resilience/recording/experiment-events.ts';
+import { LateJobSearch } from './late-job-search.ts';
+import { Learner } from './learner.ts';
 import { ReplicaCheck } from './replica-check.ts';
 import { Tester, type Context } from './tester.ts';
 import { raceClients, type Gap } from './two-clients.ts';
@@ -50,15 +53,25 @@ export class Procedure {
 
   async run(): Promise<void> {
     const { experiments, record, bench } = this.#context;
-    const replicas = new ReplicaCheck(this.#context, this.#tester);
-    await this.#forEach(async (write) => {
+    const learner = new Learner(this.#context, this.#tester);
+    const replicas = new ReplicaCheck(this.#context, this.#tester, learner);
+    const begin = async (write: number): Promise<void> => {
       const reason = await replicas.learn(write);
       if (reason !== null) return record({ type: 'write-untested', atMs: Date.now(), write, reason });
       if (!experiments.hasIdentity(write)) await this.#learnCounters(write);
-      await this.#check(write, 'cut', () => this.#interrupt(write, cutsOf(experiments.normalOf(write))));
+      await this.#check(write, 'cut', () => this.#cut(write));
       await this.#check(write, 'twice', () => this.#sendTwice(write));
+    };
+    await this.#forEach(begin);
+    const search = new LateJobSearch(this.#context, this.#tester);
+    await this.#forEach(async (write) => {
+      const calls = await search.callsAfter(write);
+      if (calls.length === 0) return;
+      this.#tester.forget(write);
+      learner.expect(write, calls);
+      await begin(write);
     });
-    this.#noteLateWrites();
+    this.#noteLateWrites(search.unexplained);
     await replicas.stopSurplus();
     if (experiments.setting.faults.includes('pair')) await this.#checkPairs();
     for (const names of unpreparedPairsOf(experiments))
@@ -83,11 +96,12 @@ export class Procedure {
       await this.#tester.refer({ write, sent: [write] });
   }
 
-  /** They may belong to a write that was not tested, whose row already says so. */
-  #noteLateWrites(): void {
+  /** The job of a write that was not tested is left out, because its row already says so. */
+  #noteLateWrites(late: readonly TimedCall[]): void {
     const { experiments, bench, record } = this.#context;
-    const usual = this.#testable.flatMap((write) => experiments.normalOf(write).calls);
-    const names = experiments.untested.size > 0 ? '' : listOf(untestedAmong(bench.late.writes, usual));
+    const skippedMs = [...experiments.untested.keys()].map((write) => bench.writes.learned[write]?.sentMs ?? 0);
+    const own = late.filter((one) => !skippedMs.some((sentMs) => mayFollow(sentMs, one)));
+    const names = listOf(own.map(({ call }) => `${call.from}: ${call.command}`));
     if (names) record({ type: 'note', atMs: Date.now(), note: message('resilience.write.late', { names }) });
   }
 
@@ -112,6 +126,14 @@ export class Procedure {
     this.#onCheck(write, fault);
     await work();
     record({ type: 'write-tested', atMs: Date.now(), write, fault });
+  }
+
+  async #cut(write: number): Promise<void> {
+    const { experiments, bench } = this.#context;
+    await this.#interrupt(write, cutsOf(experiments.normalOf(write)));
+    if (!bench.writes.learned[write]?.reads().length) return;
+    for (const action of cacheCutsOf(experiments.normalOf(write)))
+      await this.#tester.test({ write, sent: [write], action });
   }
 
   /** A sender that gives its request an identity also delivers it again after a failure. Any request is retried if it may have left a lock. */

@@ -6,7 +6,7 @@ import { jobHoldsOf, sharedCalls } from '#core/compose/resilience/experiments/re
 import { listOf } from '#core/compose/resilience/experiments/write-results.ts';
 import { message, type ResilienceMessage } from '#core/compose/resilience/message.ts';
 import type { Experiment } from '#core/compose/resilience/recording/experiment-events.ts';
-import { Learner } from './learner.ts';
+import type { Learner } from './learner.ts';
 import type { Context, Tester } from './tester.ts';
 
 /** A worker need not listen, so only its first call shows that it has started. */
@@ -21,8 +21,8 @@ export class ReplicaCheck {
   readonly #surplus = new Set<string>();
   #stopped: string[] = [];
 
-  constructor(context: Context, tester: Tester) {
-    [this.#context, this.#tester, this.#learner] = [context, tester, new Learner(context, tester)];
+  constructor(context: Context, tester: Tester, learner: Learner) {
+    [this.#context, this.#tester, this.#learner] = [context, tester, learner];
   }
 
   /** Learns the write as `Learner.learn` does. If its outcome depends on the replicas, the surplus ones stay stopped. */

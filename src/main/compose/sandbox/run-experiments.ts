@@ -112,7 +112,8 @@ class Progress {
   readonly #assessment: SandboxAssessment;
   readonly #startMs = Date.now();
   #total: number;
-  #done = 0;
+  /** A write with a late job ends its checks twice. */
+  readonly #done = new Set<string>();
   #trial: { fault: WriteFault; edge: string; point?: ServiceEdge } | null = null;
   /** Building a report judges every experiment so far, so it is renewed only after news. */
   #report: ResilienceReport;
@@ -134,12 +135,12 @@ class Progress {
 
   /** Returns the differences that the report shows now. */
   follow(event: RecordedEvent) {
-    if (event.type === 'write-tested') this.#done += 1;
+    if (event.type === 'write-tested') this.#done.add(`${event.write} ${event.fault}`);
     if (!this.#isNews(event)) return [];
     this.#report = this.#assessment.report(Date.now());
     const { writes = [], sandbox } = this.#report;
     const tested = writes.filter(({ reason }) => reason === undefined).length;
-    this.#total = Math.max(this.#done, tested * (sandbox?.faults.length ?? 0));
+    this.#total = Math.max(this.#done.size, tested * (sandbox?.faults.length ?? 0));
     queueMicrotask(() => this.#publish());
     const found = writes.flatMap(({ cells }) => cells.flatMap(({ weaknesses }) => weaknesses));
     return found.flatMap(({ differences }) => differences);
@@ -153,7 +154,7 @@ class Progress {
   }
 
   #publish(): void {
-    const [done, of] = [this.#done, this.#total];
+    const [done, of] = [this.#done.size, this.#total];
     const checkMs = done === 0 ? CHECK_MS : (Date.now() - this.#startMs) / done;
     this.#options.onProgress({
       step: 'trying',

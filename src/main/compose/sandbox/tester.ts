@@ -40,7 +40,7 @@ export type Context = {
 export class Tester {
   readonly #context: Context;
   /** The wrong outcomes that are confirmed. */
-  readonly #confirmed: { write: number; check: string; cause: Cause }[] = [];
+  #confirmed: { write: number; check: string; cause: Cause }[] = [];
   /** The traces of the experiments that timed out waiting for unfinished jobs. */
   readonly #timedOut = new Set<string>();
   /** The write whose steps may have left something in memory, because it failed after them. */
@@ -87,6 +87,13 @@ export class Tester {
     return event;
   }
 
+  /** Before a write is tested again, together with its late job. */
+  forget(write: number): void {
+    this.#context.record({ type: 'write-relearned', atMs: Date.now(), write, hasLateJob: true });
+    this.#confirmed = this.#confirmed.filter((one) => one.write !== write);
+    this.#timedOut.clear();
+  }
+
   #jobsMs({ sent }: ExperimentPlan): number {
     return Math.max(0, ...sent.map((write) => jobsMs(this.#context.experiments.normalOf(write))));
   }
@@ -116,7 +123,8 @@ export class Tester {
   async #repeatReferences(plan: ExperimentPlan): Promise<void> {
     const { experiments, bench } = this.#context;
     const { action } = plan;
-    if (action && comparesReads(plan)) await this.refer({ ...plan, action: { ...action, type: 'read-around' } });
+    if (action && comparesReads(plan) && action.type !== 'cut-commit')
+      await this.refer({ ...plan, action: { ...action, type: 'read-around' } });
     if (!isRace(plan)) return;
     const references = experiments.referencesOf(plan).filter(({ sent }) => sent.length > 1);
     await delay(Math.max(0, (references[0]?.atMs ?? 0) + REPEAT_GAP_MS - Date.now()), undefined, {

@@ -11,7 +11,7 @@ import { judgeRetry } from './left-locks.ts';
 import { NormalOutcome, pointKey, type Setting } from './normal-outcome.ts';
 import { comparesReads, isRace, meetsJob } from './points.ts';
 import { judgeLag, judgeReplicas } from './replicas.ts';
-import { judgeOvertaken, judgeReads } from './stale-reads.ts';
+import { judgeOvertaken, judgeReads, judgeRolledBack } from './stale-reads.ts';
 import { TRIGGERS, type Cause } from './write-row.ts';
 
 export type Recorded = EventOf<'experiment'>;
@@ -46,6 +46,7 @@ export class Experiments {
     else if (event.type === 'write-derived') this.#derived.set(event.write, event);
     else if (event.type === 'write-tested') this.#tested.add(`${event.write} ${event.fault}`);
     else if (event.type === 'background') this.#addBackground(event.calls);
+    else if (event.type === 'write-relearned' && event.hasLateJob) this.#forget(event.write);
     else if (event.type === 'write-relearned')
       this.#all.set(
         event.write,
@@ -57,6 +58,12 @@ export class Experiments {
         for (const cache of [this.#normals, this.#judgements]) cache.delete(this.parentOf(event.write));
       this.#noteJobTables(event);
     }
+  }
+
+  #forget(write: number): void {
+    for (const one of this.#all.keys()) if (this.parentOf(one) === write) this.#all.delete(one);
+    for (const fault of this.setting.faults) this.#tested.delete(`${write} ${fault}`);
+    for (const cache of [this.#normals, this.#judgements]) cache.delete(write);
   }
 
   #addBackground(calls: Setting['background']): void {
@@ -133,8 +140,9 @@ export class Experiments {
     if (this.isLate(write)) return 'twice';
     if (action === undefined) return second === write && first === write && this.hasIdentity(write) ? 'twice' : null;
     if (isRace({ action })) return first === second ? 'twice' : 'pair';
+    if (action.type.startsWith('cut')) return 'cut';
     if (comparesReads({ action })) return action.type === 'read-around' ? null : 'pair';
-    return action.type === 'kill' ? 'kill' : action.type.startsWith('cut') ? 'cut' : 'twice';
+    return action.type === 'kill' ? 'kill' : 'twice';
   }
 
   hasIdentity(write: number): boolean {
@@ -187,6 +195,8 @@ export class Experiments {
       case 'read-during':
       case 'read-around':
         return judgeReads(this.#readsAround({ write, sent }), experiment);
+      case 'cut-commit':
+        return judgeRolledBack(normal, experiment);
       case 'write-during':
         return judgeOvertaken(
           normal,

@@ -52,7 +52,7 @@ export const hasJobWrites = (polls: ReadonlySet<string>, { calls }: Experiment):
 const tableWrittenBy = (stores: Stores, call: ExperimentCall): string | null =>
   isWrite(call) && !stores.keyStores.includes(call.to) ? queueOf(stores, call) : null;
 
-/** The writes of jobs, in and after the smoke test, to a table that had been left alone for longer than the usual wait. */
+/** The writes, in and after the smoke test, to a table that had been left alone for longer than the usual wait. */
 export function lateWritesIn(
   stores: Stores,
   smoke: readonly TimedCall[],
@@ -64,11 +64,14 @@ export function lateWritesIn(
     if (table === null || background.has(callKey(call))) return false;
     const silentMs = atMs - (writtenMs.get(table) ?? -Infinity);
     writtenMs.set(table, atMs);
-    return call.isJob && silentMs > POLL_PERIOD_MS;
+    return silentMs > POLL_PERIOD_MS;
   });
 }
 
-/** How long after `sentMs` the smoke test had late writes to the repeat's tables. Zero if it had none. */
+export const mayFollow = (sentMs: number, { atMs }: TimedCall): boolean =>
+  atMs > sentMs && atMs <= sentMs + LATE_MS_MAX;
+
+/** How long after `sentMs` the smoke test had late jobs that wrote to the repeat's tables. Zero if it had none. */
 export function expectedLateMs(
   stores: Stores,
   late: readonly TimedCall[],
@@ -77,7 +80,7 @@ export function expectedLateMs(
 ): number {
   const tables = new Set(calls.map((call) => tableWrittenBy(stores, call)));
   const own = late.filter(
-    ({ call, atMs }) => atMs > sentMs && atMs <= sentMs + LATE_MS_MAX && tables.has(tableWrittenBy(stores, call)),
+    (one) => one.call.isJob && mayFollow(sentMs, one) && tables.has(tableWrittenBy(stores, one.call)),
   );
   const firsts = [...Map.groupBy(own, ({ call }) => callKey(call)).values()].flatMap((same) => same.slice(0, 1));
   return Math.max(0, ...firsts.map(({ atMs }) => atMs - sentMs));
@@ -89,9 +92,23 @@ export function hasMovedOn(early: Experiment, late: Experiment): boolean {
   return differencesOf(early.changes, late.changes).some((one) => stored.has(placeOf(one)));
 }
 
-/** The late writes that are part of no write's normal outcome, by name. */
-export function untestedAmong(late: readonly TimedCall[], usual: readonly ExperimentCall[]): string[] {
-  const nameOf = ({ from, command }: ExperimentCall): string => `${from}: ${command}`;
+/**
+ * The late writes of jobs that are part of no write's normal outcome. A job that ran beside a request of its service looked like a
+ * part of that request, so `jobs` has the key of each call that was ever made outside one.
+ */
+export function untestedAmong(
+  late: readonly TimedCall[],
+  usual: readonly ExperimentCall[],
+  jobs: ReadonlySet<string>,
+): TimedCall[] {
   const tested = new Set(usual.map(callKey));
-  return [...new Set(late.flatMap(({ call }) => (tested.has(callKey(call)) ? [] : nameOf(call))))];
+  return late.filter(({ call }) => jobs.has(callKey(call)) && !tested.has(callKey(call)));
 }
+
+/** Those of `keys` whose call the experiment has. */
+export const madeIn = ({ calls }: Experiment, keys: readonly string[]): string[] =>
+  keys.filter((key) => calls.some((call) => callKey(call) === key));
+
+/** The wait that ends once each of these calls has been made. */
+export const awaitingMs = (draft: Experiment, keys: readonly string[]): number =>
+  madeIn(draft, keys).length < keys.length ? LATE_MS_MAX : 0;

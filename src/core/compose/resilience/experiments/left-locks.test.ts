@@ -40,6 +40,12 @@ test('a lock that keeps the next request out is wrong, unless it expires', () =>
   expect(verdict(learned(), [row, key(true)], 409)).toBeUndefined();
 });
 
+test('the time in a key may end the lock only if something reads it', () => {
+  const after = (...commands: string[]) =>
+    verdict(learned(), [key(false, { taken: 1_767_261_900 })], 409, commands.map(redis));
+  expect([after('SET', 'SET'), after('SET', 'GET'), after('EVAL')]).toEqual(['left-key', undefined, undefined]);
+});
+
 test('a key that keeps nothing out may be a note', () => {
   expect(verdict(learned(), [row, key(false)], 200)).toBeUndefined();
 });

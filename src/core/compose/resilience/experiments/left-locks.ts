@@ -10,6 +10,12 @@ import { createsKey, meetsJob, setsExpiry, tableOf } from './points.ts';
 const isKey = ({ setting }: NormalOutcome, { store }: Change): boolean => setting.keyStores.includes(store);
 export const holdsTime = ({ cells }: Change): boolean => Object.values(cells).some(({ isTime }) => isTime);
 
+/** The time in a key ends no lock unless something reads it. */
+const mayBeRead = ({ store }: Change, { calls }: Experiment): boolean =>
+  calls.some(
+    ({ to, command }) => to === store && !/^(?:SET|H?SETNX|H?DEL|UNLINK|P?EXPIRE|PING|INFO)$/.test(command ?? ''),
+  );
+
 /**
  * `left` are the changes that the write normally takes back or moves on from. A new row in another state, such as an unpaid
  * order, counts as `stored`, unless the sender has no other way to complete it than to deliver the request again.
@@ -60,7 +66,7 @@ export function judgeRetry(normal: NormalOutcome, inTurn: Experiment | undefined
   const lacksExpiry =
     hasKey && unservedIn(normal, experiment).some((call) => setsExpiry(call) && call.to === action?.point.to);
   // A time that the write sets in any case, such as `updated_at`, is not among the compared cells.
-  const lease = left.find(holdsTime);
+  const lease = left.find((change) => holdsTime(change) && (!isKey(normal, change) || mayBeRead(change, experiment)));
   if (lacksExpiry || (isLockedOut && !lease))
     return { kind: 'lost-work', trigger: hasKey ? 'left-key' : 'left-row', differences, remarks: [] };
   const doubt =

@@ -237,11 +237,24 @@ export function delaysOf(normal: NormalOutcome): Action[] {
 const mayBeCache = (normal: NormalOutcome, { last: { to } }: Unit): boolean =>
   normal.setting.keyStores.includes(to) || normal.isUnreadable(to);
 
+const overwrites = ({ command }: UsualCall): boolean => /^(?:[HMP]*SET(?:EX)?|ZADD|PUT|POST)\b/i.test(command ?? '');
+
+/** The first commit that follows a write to a key store. If it fails, a cache may be ahead of the database. */
+export function cacheCutsOf(normal: NormalOutcome): Action[] {
+  const units = unitsOf(normal).filter(({ last }) => !last.isJob);
+  const set = units.findIndex(
+    ({ calls, last }) => normal.setting.keyStores.includes(last.to) && calls.some(overwrites),
+  );
+  const updates = (call: UsualCall): boolean =>
+    normal.effect.some(({ op, table }) => op === 'update' && table === tableOf(call));
+  const commit = set >= 0 && units.slice(set).find((unit) => !mayBeCache(normal, unit) && unit.calls.some(updates));
+  return commit ? [at(normal, 'cut-commit', commit.last)] : [];
+}
+
 /** Where a request that has committed an update, and so released its lock, may copy the row to a cache or an index. */
 export function cacheHoldsOf(normal: NormalOutcome): Action[] {
   const units = unitsOf(normal).filter(({ last }) => !last.isJob);
   const commit = units.findIndex((unit) => !mayBeCache(normal, unit) && matters(normal, unit));
-  const overwrites = ({ command }: UsualCall): boolean => /^(?:[HMP]*SET(?:EX)?|ZADD|PUT|POST)\b/i.test(command ?? '');
   if (commit < 0 || !normal.effect.some(({ op }) => op === 'update')) return [];
   return units
     .slice(commit)
@@ -251,7 +264,7 @@ export function cacheHoldsOf(normal: NormalOutcome): Action[] {
 
 /** Whether the smoke test's reads, and not the rows, are its outcome. */
 export const comparesReads = ({ action }: Pick<ExperimentPlan, 'action'>): boolean =>
-  action?.type === 'read-during' || action?.type === 'read-around' || action?.type === 'write-during';
+  ['read-during', 'read-around', 'write-during', 'cut-commit'].includes(action?.type ?? '');
 
 /**
  * Where a change becomes visible, after the request has written to what may be a cache. If it writes there only afterwards,

@@ -1,7 +1,7 @@
-/** Two writes that reach a cache in another order than the database. */
+/** A cache that two writes reach in another order than the database, or that a failed write has set. */
 import { expect, test } from 'vitest';
 import { at, call, Notes, updated } from './experiments.testing.ts';
-import { cacheHoldsOf } from './points.ts';
+import { cacheCutsOf, cacheHoldsOf } from './points.ts';
 
 const cache = (command: string) => call(command, { to: 'redis', connection: 1 });
 const [update, set] = [call('UPDATE posts'), cache('SETEX')];
@@ -31,4 +31,23 @@ test.each([
   notes.run({ write: 0, sent: [0, 0], action: at('read-around', set) }, outcome(2, cachedInTurn, 2));
   const race = notes.run({ write: 0, sent: [0, 0], action: at('write-during', set) }, seen);
   expect(notes.experiments.judge(race).differences.map(({ column }) => column)).toEqual(stale);
+});
+
+test.each([
+  ['inside the transaction', [call('BEGIN'), update, set, call('COMMIT')], ['COMMIT']],
+  ['before a single statement', [set, update], ['UPDATE posts']],
+  ['after the commit', [update, set], []],
+  ['that only clears', [cache('DEL'), update], []],
+])('the commit that is cut for a call to a cache %s', (_, calls, cut) => {
+  expect(cacheCutsOf(learned(calls).experiments.normalOf(0)).map(({ point }) => point.command)).toEqual(cut);
+});
+
+test.each([
+  ['shows the value that was rolled back', { ...outcome(0, 1), rows: [] }, 'partial-write'],
+  ['shows the old value, beside a clock', { ...outcome(0, 0, 3), rows: [] }, null],
+  ['shows what a retry has stored', outcome(1, 1), null],
+])('the verdict on a failed write whose read %s', (_, seen, kind) => {
+  const notes = learned([set, update]);
+  const cut = notes.run({ write: 0, sent: [0], action: at('cut-commit', update) }, { ...seen, statuses: [500] });
+  expect([notes.experiments.faultOf(cut), notes.experiments.judge(cut).kind]).toEqual(['cut', kind]);
 });

@@ -85,6 +85,21 @@ export function judgeOvertaken(
   return judgeStale(stale, experiment);
 }
 
+/**
+ * Takes the updates that a failed request has not stored, and that a read shows all the same. A field has to go from the column's
+ * old value to its new one, which a clock does not.
+ */
+export function judgeRolledBack(normal: NormalOutcome, { responses, changes, shown = [] }: Experiment): Judgement {
+  const fields = responses[0]?.isAcknowledged ? [] : shown.flatMap(({ cells }) => Object.values(cells));
+  const differences = differencesOf(normal.effect, normal.compared(changes)).filter(
+    (one) =>
+      one.op === 'update' &&
+      one.type === 'missing' &&
+      fields.some(({ from, to }) => from === one.expected?.from && to === one.expected?.to),
+  );
+  return { kind: differences.length > 0 ? 'partial-write' : null, differences, remarks: [] };
+}
+
 const hasField = (some: readonly Difference[], one: Difference): boolean =>
   some.some((other) => placeOf(other) === placeOf(one) && other.column === one.column);
 

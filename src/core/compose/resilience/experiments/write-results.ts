@@ -169,7 +169,8 @@ const commandOf = ({ command, to }: Point): string => command ?? `a call to ${to
 function whenOf({ action, sent }: Experiment): ResilienceMessage {
   if (action === undefined) return message(`resilience.write.when.${sent.length > 1 ? 'again' : 'late'}`);
   const { from, previous } = action.point;
-  return message(`resilience.write.when.${action.isAtOnce ? 'at-once' : action.type}`, {
+  const type = action.type === 'cut-commit' ? 'cut-before' : action.type;
+  return message(`resilience.write.when.${action.isAtOnce ? 'at-once' : type}`, {
     edge: edgeText(action.point),
     service: from,
     command: commandOf(action.point),

@@ -13,6 +13,7 @@ export const TRIGGERS = [
   'replicas',
   'read-during',
   'write-during',
+  'cut-commit',
   'follow-up',
   'stale-edit',
   'left-key',

@@ -214,8 +214,11 @@ export const recordedEvent = z.discriminatedUnion('type', [
     isLast: z.literal(true).exactOptional(),
     isLate: z.literal(true).exactOptional(),
   }),
-  /** The write's experiments without a fault are void: they ran with replicas that may each have run its job. */
-  event('write-relearned', { write: z.number() }),
+  /**
+   * The write's experiments without a fault are void: they ran with replicas that may each have run its job. If it `hasLateJob`,
+   * all of them are void, because they ended before that job.
+   */
+  event('write-relearned', { write: z.number(), hasLateJob: z.literal(true).exactOptional() }),
   /** More calls that are made without any request. */
   event('background', { calls: sandboxFields.background }),
   event('write-tested', { write: z.number(), fault: z.enum(WRITE_FAULTS) }),

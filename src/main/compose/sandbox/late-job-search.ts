@@ -1,0 +1,68 @@
+/** Finds the write that has caused a background write of the smoke test, once no normal outcome has explained it. */
+import { differencesOf } from '#core/compose/resilience/experiments/differences.ts';
+import {
+  awaitingMs,
+  LATE_MS_MAX,
+  madeIn,
+  mayFollow,
+  untestedAmong,
+  type TimedCall,
+} from '#core/compose/resilience/experiments/late-jobs.ts';
+import { callKey } from '#core/compose/resilience/experiments/normal-outcome.ts';
+import { POLL_PERIOD_MS } from '#core/compose/resilience/experiments/patience.ts';
+import { tableOf } from '#core/compose/resilience/experiments/points.ts';
+import type { Experiment } from '#core/compose/resilience/recording/experiment-events.ts';
+import type { Context, Tester } from './tester.ts';
+
+export class LateJobSearch {
+  readonly #context: Context;
+  readonly #tester: Pick<Tester, 'attempt'>;
+  /** Taken once, because several writes may start the same job. */
+  readonly #suspects: TimedCall[];
+  /** The calls that have also come without a request. */
+  readonly #timers = new Set<string>();
+
+  constructor(context: Context, tester: Pick<Tester, 'attempt'>) {
+    [this.#context, this.#tester] = [context, tester];
+    this.#suspects = this.unexplained;
+  }
+
+  get unexplained(): TimedCall[] {
+    const { experiments, bench } = this.#context;
+    const usual = experiments.setting.writes.flatMap((_, write) => experiments.normalOf(write).calls);
+    return untestedAmong(bench.late.writes, usual, bench.gates.jobs).filter(
+      ({ call }) => !bench.gates.background.has(callKey(call)),
+    );
+  }
+
+  /**
+   * The keys of the calls that follow the write three times in a row, and do not come without it. A timer that is quick enough for the
+   * repeats also falls into the idle wait.
+   */
+  async callsAfter(write: number): Promise<string[]> {
+    const { experiments, bench } = this.#context;
+    const sentMs = bench.writes.learned[write]?.sentMs ?? 0;
+    const suspects = this.#suspects
+      .flatMap((one) => (mayFollow(sentMs, one) ? one.call : []))
+      .filter((call) => !this.#timers.has(callKey(call)));
+    if (suspects.length === 0) return [];
+    const normal = experiments.normalOf(write);
+    // The full wait also outlasts the jobs that earlier experiments have left in memory.
+    const first = await this.#tester.attempt({ write, sent: [write] }, () => LATE_MS_MAX);
+    const changed = new Set(differencesOf(normal.effect, normal.compared(first.changes)).map(({ table }) => table));
+    const caught = madeIn(first, suspects.filter((call) => changed.has(tableOf(call))).map(callKey));
+    if (caught.length === 0) return [];
+    const second = await this.#watch(write, caught);
+    if (madeIn(second, caught).length === 0) return [];
+    const third = await this.#watch(write, madeIn(second, caught));
+    const repeated = madeIn(third, madeIn(second, caught));
+    if (repeated.length === 0 || third.lateMs <= POLL_PERIOD_MS) return [];
+    const idle = await this.#tester.attempt({ write, sent: [] }, () => LATE_MS_MAX + POLL_PERIOD_MS);
+    for (const key of madeIn(idle, repeated)) this.#timers.add(key);
+    return repeated.filter((key) => !this.#timers.has(key));
+  }
+
+  #watch(write: number, keys: readonly string[]): Promise<Experiment> {
+    return this.#tester.attempt({ write, sent: [write] }, (draft) => awaitingMs(draft, keys));
+  }
+}
