@@ -41,7 +41,7 @@ export class Gates {
   /** The calls that are made without any request, by `callKey`. They do not count as activity. */
   readonly background = new Set<string>();
   /** The writes that a service has made while it served no request, by `callKey`. */
-  readonly jobs = new Set<string>();
+  readonly jobs = new Map<string, ExperimentCall>();
   readonly replication: Replication;
   readonly #session: ProjectSession;
   readonly #gated = new Map<string, Tap>();
@@ -130,7 +130,7 @@ export class Gates {
     if (event.call.protocol === 'http' && role === 'write') this.#issuing.set(`${callee} ${id}`, seen);
     if (this.#issuing.size > ISSUING_MAX) this.#issuing.delete(this.#issuing.keys().next().value ?? '');
     if (this.replication.connects(seen.caller, callee)) return send('pass');
-    if (seen.call.isJob && role === 'write') this.jobs.add(callKey(seen.call));
+    if (seen.call.isJob && role === 'write') this.jobs.set(callKey(seen.call), seen.call);
     const isBackground = this.background.has(callKey(seen.call));
     const isActivity = this.#transactions.add(seen.call, isBackground) || !isBackground;
     const open = {

@@ -11,28 +11,43 @@ import {
 import { callKey } from '#core/compose/resilience/experiments/normal-outcome.ts';
 import { POLL_PERIOD_MS } from '#core/compose/resilience/experiments/patience.ts';
 import { tableOf } from '#core/compose/resilience/experiments/points.ts';
-import type { Experiment } from '#core/compose/resilience/recording/experiment-events.ts';
+import type { Experiment, ExperimentCall } from '#core/compose/resilience/recording/experiment-events.ts';
 import type { Context, Tester } from './tester.ts';
 
 export class LateJobSearch {
   readonly #context: Context;
   readonly #tester: Pick<Tester, 'attempt'>;
   /** Taken once, because several writes may start the same job. */
-  readonly #suspects: TimedCall[];
+  readonly #late: TimedCall[];
   /** The calls that have also come without a request. */
   readonly #timers = new Set<string>();
 
   constructor(context: Context, tester: Pick<Tester, 'attempt'>) {
     [this.#context, this.#tester] = [context, tester];
-    this.#suspects = this.unexplained;
+    this.#late = this.#untested;
   }
 
-  get unexplained(): TimedCall[] {
+  get #untested(): TimedCall[] {
     const { experiments, bench } = this.#context;
     const usual = experiments.setting.writes.flatMap((_, write) => experiments.normalOf(write).calls);
-    return untestedAmong(bench.late.writes, usual, bench.gates.jobs).filter(
-      ({ call }) => !bench.gates.background.has(callKey(call)),
-    );
+    return untestedAmong(bench.late.writes, usual);
+  }
+
+  /** The writes of jobs that still belong to no write. */
+  get unexplained(): TimedCall[] {
+    return this.#untested.filter(({ call }) => this.#context.bench.gates.jobs.has(callKey(call)));
+  }
+
+  /** A job that ran beside another request of its service looked like a part of that request. Its table still hints at it. */
+  #suspectsOf(write: number): ExperimentCall[] {
+    const { experiments, bench } = this.#context;
+    const { jobs, background } = bench.gates;
+    const sentMs = bench.writes.learned[write]?.sentMs ?? 0;
+    const tables = new Set(experiments.normalOf(write).effect.map(({ table }) => table));
+    return this.#late
+      .flatMap((one) => (mayFollow(sentMs, one) ? one.call : []))
+      .filter((call) => jobs.has(callKey(call)) || tables.has(tableOf(call)))
+      .filter((call) => !background.has(callKey(call)) && !this.#timers.has(callKey(call)));
   }
 
   /**
@@ -40,13 +55,9 @@ export class LateJobSearch {
    * repeats also falls into the idle wait.
    */
   async callsAfter(write: number): Promise<string[]> {
-    const { experiments, bench } = this.#context;
-    const sentMs = bench.writes.learned[write]?.sentMs ?? 0;
-    const suspects = this.#suspects
-      .flatMap((one) => (mayFollow(sentMs, one) ? one.call : []))
-      .filter((call) => !this.#timers.has(callKey(call)));
+    const suspects = this.#suspectsOf(write);
     if (suspects.length === 0) return [];
-    const normal = experiments.normalOf(write);
+    const normal = this.#context.experiments.normalOf(write);
     // The full wait also outlasts the jobs that earlier experiments have left in memory.
     const first = await this.#tester.attempt({ write, sent: [write] }, () => LATE_MS_MAX);
     const changed = new Set(differencesOf(normal.effect, normal.compared(first.changes)).map(({ table }) => table));

@@ -9,11 +9,18 @@ import {
   hasMovedOn,
   LATE_MS_MAX,
   SLOW_PERIOD_MS,
+  tableWrittenBy,
 } from '#core/compose/resilience/experiments/late-jobs.ts';
 import { callKey, isWrite, NormalOutcome } from '#core/compose/resilience/experiments/normal-outcome.ts';
 import { POLL_PERIOD_MS } from '#core/compose/resilience/experiments/patience.ts';
-import { hasJobs } from '#core/compose/resilience/experiments/points.ts';
-import { hasStrayCalls, mayBeTimer, timersIn } from '#core/compose/resilience/experiments/stray-calls.ts';
+import { hasJobs, tableOf } from '#core/compose/resilience/experiments/points.ts';
+import {
+  hasStrayCalls,
+  mayBeTimer,
+  ownTablesOf,
+  timersBeside,
+  timersIn,
+} from '#core/compose/resilience/experiments/stray-calls.ts';
 import { changesOf, listOf } from '#core/compose/resilience/experiments/write-results.ts';
 import { message, type ResilienceMessage } from '#core/compose/resilience/message.ts';
 import type {
@@ -30,6 +37,8 @@ const ROWS_MAX = 5_000;
 /** The longest that the jobs of a plain repeat are followed. */
 const JOBS_MS_MAX = 20_000;
 const IDLE_MS_MIN = 150;
+/** Long enough for a schedule that runs every minute. */
+const TIMERS_MS = 62_000;
 const RENEWALS_MAX = 3;
 
 const rejection = ({ responses: [response] }: Experiment): ResilienceMessage | null =>
@@ -47,6 +56,7 @@ export class Learner {
   /** By write, the keys of the late calls that are known to be its own. */
   readonly #awaited = new Map<number, readonly string[]>();
   #hasWatched = false;
+  #longIdle: Experiment | undefined;
   /** How long a state is watched for pending jobs. A late one may wait in the state of any later write. */
   #idleMs = IDLE_MS_MIN;
 
@@ -83,8 +93,11 @@ export class Learner {
     if (hasStrayCalls(normal, [first, idle, second]) && (await this.#findsBackground()))
       return this.learn(write, drained);
     if (changesOf(normal).length === 0 && this.#readBack(write, normal)) return this.learn(write, drained);
-    if (mayBeLate && normal.lateMs > POLL_PERIOD_MS)
+    if (mayBeLate && normal.lateMs > POLL_PERIOD_MS) {
       this.#idleMs = Math.max(this.#idleMs, SLOW_PERIOD_MS, normal.lateMs);
+      if (await this.#findsRareTimers(second)) return this.learn(write, drained);
+      if (this.#longIdle) this.#tester.keep(timersBeside(second, this.#longIdle, bench.setting.keyStores));
+    }
     for (const experiment of [first, idle, second]) this.#tester.keep(experiment);
     const names = listOf(second.changes.map(placeOf)) || 'none';
     return (
@@ -151,6 +164,24 @@ export class Learner {
     if (!mayBeTimer(normal) && !mayBeLate) return second;
     const third = await after(normal);
     return (mayBeLate && third.lateMs > second.lateMs) || unservedIn(normal, third).length > 0 ? third : second;
+  }
+
+  /** The experiments of a late job are so long that even a rare timer falls into several. Watches for those, once in a run. */
+  async #findsRareTimers(repeat: Experiment): Promise<boolean> {
+    const { gates, setting, stores, writes } = this.#context.bench;
+    const own = ownTablesOf(repeat);
+    const isSuspect = (call: ExperimentCall): boolean =>
+      tableWrittenBy(setting, call) !== null && !own.has(tableOf(call)) && !gates.background.has(callKey(call));
+    if (this.#longIdle || ![...gates.jobs.values()].some(isSuspect)) return false;
+    // Pending jobs end first.
+    await this.#tester.attempt({ write: repeat.write, sent: [] }, () => LATE_MS_MAX);
+    this.#longIdle = await this.#tester.attempt(
+      { write: writes.addState(await stores.save()), sent: [] },
+      () => TIMERS_MS,
+    );
+    const timers = timersBeside(repeat, this.#longIdle, setting.keyStores).calls.filter(isSuspect);
+    for (const call of timers) gates.background.add(callKey(call));
+    return timers.length > 0;
   }
 
   /** Watches the idle project for slow loops, once in a run. */

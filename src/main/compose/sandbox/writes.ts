@@ -96,6 +96,11 @@ export class Writes {
     return this.#entries.push({ request: undefined, ...how, state, successes, alsoNormal, hiddenStore }) - 1;
   }
 
+  /** Returns the number of a write that is never sent, so that an idle experiment can start from `state`. */
+  addState(state: number): number {
+    return this.#entries.push({ request: undefined, state, successes: [] }) - 1;
+  }
+
   prepare(copy: FreshCopy): Promise<Prepared | null> {
     return copy.prepare(markOf(this.#prefix, (this.#serial += 1)), async (request, original) => {
       const response = await this.#fetch(request);

@@ -59,11 +59,9 @@ test('a job moves the row of its write on, and a timer does not', () => {
   expect(outcomes.map((longer) => hasMovedOn(after('new'), longer))).toEqual([true, false]);
 });
 
-test('a late write is untested if no repeat has made it, and it was ever made outside a request', () => {
-  const [beside, login] = [call('INSERT notices'), call('INSERT sessions')];
-  const late = [convert, claim, beside, login].map((one) => ({ call: one, atMs: 0 }));
-  const jobs = new Set([convert, claim, beside].map(callKey));
-  expect(untestedAmong(late, [upload, convert], jobs).map((one) => one.call)).toEqual([claim, beside]);
+test('a late write is untested if no repeat has made it', () => {
+  const late = [convert, claim].map((one) => ({ call: one, atMs: 0 }));
+  expect(untestedAmong(late, [upload, convert])).toEqual([{ call: claim, atMs: 0 }]);
 });
 
 test('a job that has ended before the first look still shows in its calls', () => {

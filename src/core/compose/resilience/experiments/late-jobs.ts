@@ -49,7 +49,7 @@ export const feeds = (stores: Stores, polls: ReadonlyMap<string, string>, { call
 export const hasJobWrites = (polls: ReadonlySet<string>, { calls }: Experiment): boolean =>
   calls.some((call) => call.isJob && isWrite(call) && !endsTransaction(call) && !polls.has(callKey(call)));
 
-const tableWrittenBy = (stores: Stores, call: ExperimentCall): string | null =>
+export const tableWrittenBy = (stores: Stores, call: ExperimentCall): string | null =>
   isWrite(call) && !stores.keyStores.includes(call.to) ? queueOf(stores, call) : null;
 
 /** The writes, in and after the smoke test, to a table that had been left alone for longer than the usual wait. */
@@ -92,17 +92,10 @@ export function hasMovedOn(early: Experiment, late: Experiment): boolean {
   return differencesOf(early.changes, late.changes).some((one) => stored.has(placeOf(one)));
 }
 
-/**
- * The late writes of jobs that are part of no write's normal outcome. A job that ran beside a request of its service looked like a
- * part of that request, so `jobs` has the key of each call that was ever made outside one.
- */
-export function untestedAmong(
-  late: readonly TimedCall[],
-  usual: readonly ExperimentCall[],
-  jobs: ReadonlySet<string>,
-): TimedCall[] {
+/** The late writes that are part of no write's normal outcome. */
+export function untestedAmong(late: readonly TimedCall[], usual: readonly ExperimentCall[]): TimedCall[] {
   const tested = new Set(usual.map(callKey));
-  return late.filter(({ call }) => jobs.has(callKey(call)) && !tested.has(callKey(call)));
+  return late.filter(({ call }) => !tested.has(callKey(call)));
 }
 
 /** Those of `keys` whose call the experiment has. */

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { at, call, inserted, Notes, updated } from './experiments.testing.ts';
 import { hasJobs } from './points.ts';
-import { hasStrayCalls, mayBeTimer, recurringCalls, timersIn } from './stray-calls.ts';
+import { hasStrayCalls, mayBeTimer, recurringCalls, timersBeside, timersIn } from './stray-calls.ts';
 
 const WRITES = ['POST /a', 'POST /b'].map((request) => ({ request, appended: [] }));
 const job = (command: string) => call(command, { from: 'worker', isJob: true });
@@ -74,4 +74,16 @@ test.each([
       { rows: id ? [updated('jobs', { id }, { at: 1 })] : [], calls: [job('UPDATE jobs')] },
     );
   expect(timersIn(idle(first), idle(second), [])).toHaveLength(count);
+});
+
+test('a rare timer that has fallen into both repeats is left out, except in the tables of the request', () => {
+  const notes = new Notes(WRITES).learn(0, FLUSHED);
+  const cut = (...rows: (typeof note)[]) =>
+    notes.run({ write: 0, sent: [0], action: at('cut-after', call('INSERT notes')) }, { ...FLUSHED, rows });
+  const cuts = ['events', 'notes'].map((table) => cut(note, event, inserted(table, { id: 2 })));
+  const kinds = () => cuts.map((one) => notes.experiments.judge(one).kind);
+  expect(kinds()).toEqual(['repeated-write', 'repeated-write']);
+  const idle = notes.run({ write: 1, sent: [] }, FLUSHED);
+  notes.record({ ...idle, ...timersBeside(notes.experiments.all[0]!, idle, []) });
+  expect(kinds()).toEqual([null, 'repeated-write']);
 });

@@ -54,3 +54,15 @@ export function mayBeTimer(normal: NormalOutcome): boolean {
     !job.some((call) => stored.has(tableOf(call)))
   );
 }
+
+/** The tables that the request writes itself. Its job may poll them, so nothing there is taken for a timer. */
+export const ownTablesOf = ({ calls }: Experiment): Set<string> =>
+  new Set(calls.filter((call) => isWrite(call) && !call.isJob).map(tableOf));
+
+/** What a long `idle` experiment has changed in the other tables, as an idle experiment of the repeat's write. */
+export function timersBeside(repeat: Experiment, idle: Experiment, keyStores: readonly string[]): Experiment {
+  const own = ownTablesOf(repeat);
+  const changes = idle.changes.filter(({ store, table }) => !own.has(table) && !keyStores.includes(store));
+  const calls = idle.calls.filter((call) => isWrite(call) && changes.some(({ table }) => table === tableOf(call)));
+  return { ...idle, write: repeat.write, changes, calls };
+}
