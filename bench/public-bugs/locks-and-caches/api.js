@@ -63,11 +63,13 @@ route('post', '/profiles/:id/likes', async (_, id) => {
 });
 // No race in either: the row's lock orders the writes to the cache.
 route('put', '/profiles/:id/motto', ({ motto }, id) =>
-  db.transaction(async (trx) => {
-    const [profile] = await trx('profiles').where({ id }).update({ motto }, '*');
-    await redis().setex(`profile:${id}`, 600, JSON.stringify(profile));
-    return profile;
-  }),
+  db
+    .transaction(async (trx) => {
+      const [profile] = await trx('profiles').where({ id }).update({ motto }, '*');
+      await redis().setex(`profile:${id}`, 600, JSON.stringify(profile));
+      return profile;
+    })
+    .catch(async () => (await redis().del(`profile:${id}`), 500)),
 );
 route('get', '/profiles/:id', async (_, id) => {
   const cached = await redis().get(`profile:${id}`);

@@ -92,6 +92,15 @@ const EXPECTED: Record<string, string[]> = {
     ...['cut', 'kill'].map((fault) => `POST /reminders ${fault}: repeated-write`),
   ],
   'late-jobs-new': [],
+  // The job of a photo writes while the report is served, which therefore looks like a write.
+  'delayed-effects-old': [
+    ...['photos', 'comments', 'invitations'].flatMap(lostWhenInterrupted),
+    'POST /comments cut: partial-write',
+    'PUT /products/* cut: partial-write',
+    'POST /exports kill: lost-work',
+    'GET /report: not tested',
+  ],
+  'delayed-effects-new': ['GET /report: not tested'],
   'sound-designs-old': [
     ...['articles/*/likes', 'visitors', 'vouchers/claim', 'tickets', 'metered/debits'].map(
       (name) => `POST /${name} twice: race`,

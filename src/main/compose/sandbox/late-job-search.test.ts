@@ -11,10 +11,11 @@ const STEP_MS = 100;
 /** Searches on a simulated clock. `fires` says whether the late call is made at that moment. */
 async function isFound(fires: (nowMs: number, sentMs: number) => boolean, rows = [notice]): Promise<boolean> {
   const notes = new Notes([{ request: 'POST /comments', appended: [] }]).learn(0, { rows: [comment], calls: [store] });
-  const [usual, withJob] = [[comment], [comment, ...rows]].map((some) => notes.values.encode(some));
+  const usual = notes.run({ write: 0, sent: [0] }, { rows: [comment], calls: [store] });
+  const withJob = notes.values.encode([comment, ...rows]);
   let nowMs = 0;
   const attempt: Tester['attempt'] = async (plan, patience) => {
-    const [startMs, draft] = [nowMs, { ...notes.experiments.all[0]!, ...plan, changes: usual! }];
+    const [startMs, draft] = [nowMs, { ...usual, ...plan }];
     while (nowMs - startMs < patience(draft))
       if (fires((nowMs += STEP_MS), plan.sent.length > 0 ? startMs : NaN))
         Object.assign(draft, { calls: [store, notify], changes: withJob, lateMs: nowMs - startMs });

@@ -1,5 +1,4 @@
 /** Finds the write that has caused a background write of the smoke test, once no normal outcome has explained it. */
-import { differencesOf } from '#core/compose/resilience/experiments/differences.ts';
 import {
   awaitingMs,
   LATE_MS_MAX,
@@ -57,10 +56,9 @@ export class LateJobSearch {
   async callsAfter(write: number): Promise<string[]> {
     const suspects = this.#suspectsOf(write);
     if (suspects.length === 0) return [];
-    const normal = this.#context.experiments.normalOf(write);
     // The full wait also outlasts the jobs that earlier experiments have left in memory.
     const first = await this.#tester.attempt({ write, sent: [write] }, () => LATE_MS_MAX);
-    const changed = new Set(differencesOf(normal.effect, normal.compared(first.changes)).map(({ table }) => table));
+    const changed = new Set(first.changes.map(({ table }) => table));
     const caught = madeIn(first, suspects.filter((call) => changed.has(tableOf(call))).map(callKey));
     if (caught.length === 0) return [];
     const second = await this.#watch(write, caught);

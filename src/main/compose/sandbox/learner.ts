@@ -93,7 +93,7 @@ export class Learner {
     if (hasStrayCalls(normal, [first, idle, second]) && (await this.#findsBackground()))
       return this.learn(write, drained);
     if (changesOf(normal).length === 0 && this.#readBack(write, normal)) return this.learn(write, drained);
-    if (mayBeLate && normal.lateMs > POLL_PERIOD_MS) {
+    if (normal.lateMs > (mayBeLate ? POLL_PERIOD_MS : SLOW_PERIOD_MS)) {
       this.#idleMs = Math.max(this.#idleMs, SLOW_PERIOD_MS, normal.lateMs);
       if (await this.#findsRareTimers(second)) return this.learn(write, drained);
       if (this.#longIdle) this.#tester.keep(timersBeside(second, this.#longIdle, bench.setting.keyStores));
@@ -151,17 +151,21 @@ export class Learner {
    */
   async #repeat(first: Experiment, idle: Experiment, mayBeLate: boolean): Promise<Experiment> {
     const { setting } = this.#context.experiments;
-    const after = (normal: NormalOutcome): Promise<Experiment> => {
+    const after = (normal: NormalOutcome, isPatient = mayBeLate): Promise<Experiment> => {
       const usualMs = Math.min(...normal.repeats.map(({ lateMs }) => lateMs)) + POLL_PERIOD_MS;
       return this.#tester.attempt({ write: first.write, sent: first.sent }, (draft) =>
         unservedIn(normal, draft).some(({ to, isJob }) => isJob && (hasJobs(normal) || !normal.isQueue(to)))
-          ? Math.max(usualMs, mayBeLate ? LATE_MS_MAX : 0)
+          ? Math.max(usualMs, isPatient ? LATE_MS_MAX : 0)
           : 0,
       );
     };
     const second = await after(new NormalOutcome(setting, [first], []));
     const normal = new NormalOutcome(setting, [first, second], [idle]);
-    if (!mayBeTimer(normal) && !mayBeLate) return second;
+    if (!mayBeTimer(normal) && !mayBeLate) {
+      // A poll that is too slow for the idle watch may have come early twice.
+      const again = hasJobs(normal) && second.lateMs > 0 ? await after(normal, true) : second;
+      return again.lateMs > second.lateMs + POLL_PERIOD_MS && unservedIn(normal, again).length === 0 ? again : second;
+    }
     const third = await after(normal);
     return (mayBeLate && third.lateMs > second.lateMs) || unservedIn(normal, third).length > 0 ? third : second;
   }

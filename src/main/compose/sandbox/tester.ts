@@ -151,6 +151,7 @@ export class Tester {
     await this.#run({ write, sent: [write] }, true);
     if (isConfirmed(experiments, suspect))
       this.#confirmed.push(...experiments.causesOf(suspect).map((cause) => ({ write, check, cause })));
+    else this.#timedOut.delete(tracesOf(suspect));
     return true;
   }
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { call, inserted, Notes } from './experiments.testing.ts';
-import { areComplete } from './patience.ts';
+import { at, call, inserted, Notes } from './experiments.testing.ts';
+import { areComplete, patienceMs } from './patience.ts';
 
 const [order, item] = [call('INSERT orders'), call('INSERT items')];
 const rows = [inserted('orders', { id: 1 })];
@@ -27,4 +27,16 @@ test('nor is one that has not been learned, or that has once written after its r
   const plain = notes.learn(0, { rows, calls: [order] }).run({ write: 0, sent: [0] }, { rows, calls: [order] });
   notes.record({ ...plain, lateMs: 3 });
   expect(areComplete([notes.experiments.normalOf(0)], [order])).toBe(false);
+});
+
+test('a queued job is awaited, although its table is not compared', () => {
+  const [calls, take] = [[order, item, call('INSERT jobs')], call('DELETE jobs', { from: 'worker', isJob: true })];
+  const [whole, job] = [[...rows, inserted('items', { id: 1 })], inserted('jobs', { id: 1 })];
+  const notes = newNotes().learn(0, { rows: whole, calls: [...calls, take] }, { rows: [...whole, job], calls });
+  const waits = [[...rows, job], rows].map((left) => {
+    const cut = notes.run({ write: 0, sent: [0], action: at('cut-before', item) }, { rows: left, calls });
+    const circumstances = { arrivalMs: undefined, hasWaited: false, isKnown: false, slowestRecoveryMs: 0 };
+    return patienceMs(notes.experiments.normalOf(0), cut, notes.experiments.judge(cut), circumstances);
+  });
+  expect(waits).toEqual([100_000, 3_000]);
 });

@@ -1,5 +1,6 @@
 /** How long an experiment waits for further changes, counted from its last response. Pure. */
 import type { Experiment, ExperimentCall } from '../recording/experiment-events.ts';
+import { placeOf } from './encode.ts';
 import { unservedIn, type Judgement } from './judge.ts';
 import { holdsTime } from './left-locks.ts';
 import { callKey, isWrite, type NormalOutcome } from './normal-outcome.ts';
@@ -88,6 +89,10 @@ const mayHaveStoredJob = (normal: NormalOutcome, { changes }: Experiment): boole
     (change) => change.op !== 'update' || normal.isQueue(change.store) || normal.compared([change]).length > 0,
   );
 
+/** It may repair the outcome. Its table is not compared if the worker's pace varies. */
+const hasQueuedJob = ({ jobTables }: NormalOutcome, { changes }: Experiment): boolean =>
+  changes.some((change) => change.op === 'insert' && jobTables.has(placeOf(change)));
+
 /** Equal for two experiments that have left their work in the same places and states, so that it will go on alike. */
 export function tracesOf({ write, responses, changes, action }: Experiment): string {
   if (action?.isRetried) return `${write} retried ${changes.some(holdsTime)}`;
@@ -127,6 +132,7 @@ export function patienceMs(
   if (kind !== null) {
     const hasTraces = [...differences, ...remarks].some(({ type }) => type !== 'missing');
     if (hasWaited) return briefMs;
+    if (hasQueuedJob(normal, experiment)) return longMs;
     if (hasJobs(normal) && (hasTraces || usesBroker(normal) || (isKill && mayHaveStoredJob(normal, experiment))))
       return longMs;
     return isKnown ? briefMs : (arrivalMs ?? Math.max(briefMs, meetsJob(normal, experiment) ? RETRY_MS : SUSPICION_MS));

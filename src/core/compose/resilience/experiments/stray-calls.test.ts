@@ -84,6 +84,6 @@ test('a rare timer that has fallen into both repeats is left out, except in the 
   const kinds = () => cuts.map((one) => notes.experiments.judge(one).kind);
   expect(kinds()).toEqual(['repeated-write', 'repeated-write']);
   const idle = notes.run({ write: 1, sent: [] }, FLUSHED);
-  notes.record({ ...idle, ...timersBeside(notes.experiments.all[0]!, idle, []) });
+  notes.record({ ...idle, ...timersBeside(notes.run({ write: 0, sent: [0] }, FLUSHED), idle, []) });
   expect(kinds()).toEqual([null, 'repeated-write']);
 });
