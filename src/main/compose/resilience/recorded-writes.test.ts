@@ -189,3 +189,11 @@ test('the command of a replayed finding stays in a sandbox', async () => {
   const { out } = await new RunningCommand(['resilience', '--replay', file], fakePorts('unused')).ended;
   expect(out).toContain('Check: orrery resilience . --sandbox --update --write "POST api:8000/bookings"');
 });
+
+test('a job in memory is one finding, and no finding names the table of a timer', () => {
+  const findings = writeFindingsOf(reportOf('writes/delayed-effects-old').writes);
+  expect(findings.flatMap(({ writes }) => writes?.places)).toEqual([
+    'redis: lock',
+    ...['photos', 'notices', 'letters', 'products'].map((table) => `db: ${table}`),
+  ]);
+});

@@ -46,6 +46,12 @@ test('the time in a key may end the lock only if something reads it', () => {
   expect([after('SET', 'SET'), after('SET', 'GET'), after('EVAL')]).toEqual(['left-key', undefined, undefined]);
 });
 
+test('the row of a timer is neither a lock nor its deadline', () => {
+  const [sample, timer] = [inserted('samples', { id: 1, at: 1_767_261_900 }), call('INSERT samples', { isJob: true })];
+  expect(verdict(learned(), [sample, key(false)], 409, [timer])).toBe('left-key');
+  expect(verdict(learned(), [inserted('samples', { id: 1 }), key(true)], 409, [timer])).toBeUndefined();
+});
+
 test('a key that keeps nothing out may be a note', () => {
   expect(verdict(learned(), [row, key(false)], 200)).toBeUndefined();
 });

@@ -20,7 +20,7 @@ const mayBeRead = ({ store }: Change, { calls }: Experiment): boolean =>
  * `left` are the changes that the write normally takes back or moves on from. A new row in another state, such as an unpaid
  * order, counts as `stored`, unless the sender has no other way to complete it than to deliver the request again.
  */
-function remainsOf(normal: NormalOutcome, { write, changes }: Experiment): { left: Change[]; stored: Change[] } {
+function remainsOf(normal: NormalOutcome, { write, changes, calls }: Experiment): { left: Change[]; stored: Change[] } {
   const isLeft = (change: Change): boolean => {
     const usual = normal.effect.filter((one) => one.op === change.op && placeOf(one) === placeOf(change));
     if (usual.length === 0)
@@ -31,7 +31,12 @@ function remainsOf(normal: NormalOutcome, { write, changes }: Experiment): { lef
     if (change.op === 'insert' && !normal.setting.writes[write]?.hasIdentity) return false;
     return differencesOf(usual, [change]).some((one) => one.type === 'extra' || isOtherState(one));
   };
-  const { left = [], stored = [] } = Object.groupBy(normal.compared(changes), (change) =>
+  // A retry is awaited for so long that even a rare timer falls into it.
+  const isTimer = ({ table }: Change): boolean =>
+    calls.some((call) => call.isJob && tableOf(call) === table) &&
+    !normal.calls.some((call) => tableOf(call) === table);
+  const own = normal.compared(changes).filter((change) => !isTimer(change));
+  const { left = [], stored = [] } = Object.groupBy(own, (change) =>
     change.op !== 'delete' && isLeft(change) ? 'left' : 'stored',
   );
   return { left, stored: stored.filter((change) => !isOnlyStamped(change)) };

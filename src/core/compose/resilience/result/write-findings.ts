@@ -72,8 +72,13 @@ const isSameCounter = (a: Sighting, b: Sighting): boolean => countersOf(a).some(
 const failsHalfway = (race: Sighting, earlier: Sighting): boolean =>
   earlier.kind === 'partial-write' && earlier.requests[0] === race.loser;
 
+/** Work that waits in memory is lost whether the request fails before it, or the work fails itself. */
+const isSameUnstoredJob = (a: Sighting, b: Sighting): boolean =>
+  [a, b].every(({ remedy }) => remedy.text === 'resilience.write.fix.afterwards') &&
+  String([a.requests, a.places]) === String([b.requests, b.places]);
+
 /** If one of these holds, one change fixes both. */
-const SAME_CAUSE = [isSameDamage, isSameWindow, isSameClient, isSameCounter, failsHalfway];
+const SAME_CAUSE = [isSameDamage, isSameWindow, isSameClient, isSameCounter, failsHalfway, isSameUnstoredJob];
 
 export function writeFindingsOf(rows: readonly WriteRow[] = []): Finding[] {
   const sightings = rows
