@@ -53,14 +53,15 @@ test('a stopped project is brought up, and all its services are shown', async ()
 });
 
 test('containers can be killed, respawned and paused', async () => {
-  // The two containers may swap addresses on restart. The packer serves nothing, so calls to the api's old address
-  // fail.
-  expect(await client.call('nodes.kill', { nodes: ['api', 'packer'] })).toMatchObject([{ ok: true }, { ok: true }]);
-  expect(await states()).toMatchObject({ api: 'dead', packer: 'dead', web: 'ready' });
-  // The store is already running.
-  const nodes = ['api', 'packer', 'store'];
-  expect(await client.call('nodes.respawn', { nodes })).toMatchObject(nodes.map((node) => ({ node, ok: true })));
-  expect(await states()).toMatchObject({ api: 'ready', packer: 'ready' });
+  // Restarted together, the two may swap addresses, and a call to the api's old one is then drawn to the packer.
+  for (const victim of ['packer', 'api']) {
+    expect(await client.call('nodes.kill', { nodes: [victim] })).toMatchObject([{ ok: true }]);
+    expect(await states()).toMatchObject({ [victim]: 'dead', web: 'ready' });
+    // The store is already running.
+    const nodes = [victim, 'store'];
+    expect(await client.call('nodes.respawn', { nodes })).toMatchObject(nodes.map((node) => ({ node, ok: true })));
+    expect(await states()).toMatchObject({ api: 'ready', packer: 'ready' });
+  }
   const canPause = await hasControlGroups();
   const pause = client.call('faults.inject', { kind: 'pause', nodes: ['store'], forMs: TEST_TIMEOUT_MS });
   if (!canPause) return expect(pause).rejects.toThrow(CANNOT_PAUSE);
