@@ -51,7 +51,7 @@ export class LateJobSearch {
 
   /**
    * The keys of the calls that follow the write three times in a row, and do not come without it. A timer that is quick enough for the
-   * repeats also falls into the idle wait.
+   * repeats also fires during the idle wait.
    */
   async callsAfter(write: number): Promise<string[]> {
     const suspects = this.#suspectsOf(write);
@@ -62,9 +62,10 @@ export class LateJobSearch {
     const caught = madeIn(first, suspects.filter((call) => changed.has(tableOf(call))).map(callKey));
     if (caught.length === 0) return [];
     const second = await this.#watch(write, caught);
-    if (madeIn(second, caught).length === 0) return [];
-    const third = await this.#watch(write, madeIn(second, caught));
-    const repeated = madeIn(third, madeIn(second, caught));
+    const caughtAgain = madeIn(second, caught);
+    if (caughtAgain.length === 0) return [];
+    const third = await this.#watch(write, caughtAgain);
+    const repeated = madeIn(third, caughtAgain);
     if (repeated.length === 0 || third.lateMs <= POLL_PERIOD_MS) return [];
     const idle = await this.#tester.attempt({ write, sent: [] }, () => LATE_MS_MAX + POLL_PERIOD_MS);
     for (const key of madeIn(idle, repeated)) this.#timers.add(key);

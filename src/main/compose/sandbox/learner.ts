@@ -170,7 +170,7 @@ export class Learner {
     return (mayBeLate && third.lateMs > second.lateMs) || unservedIn(normal, third).length > 0 ? third : second;
   }
 
-  /** The experiments of a late job are so long that even a rare timer falls into several. Watches for those, once in a run. */
+  /** The experiments of a late job are so long that even an infrequent timer fires during several. Watches for those, once in a run. */
   async #findsRareTimers(repeat: Experiment): Promise<boolean> {
     const { gates, setting, stores, writes } = this.#context.bench;
     const own = ownTablesOf(repeat);

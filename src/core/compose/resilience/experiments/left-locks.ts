@@ -31,7 +31,7 @@ function remainsOf(normal: NormalOutcome, { write, changes, calls }: Experiment)
     if (change.op === 'insert' && !normal.setting.writes[write]?.hasIdentity) return false;
     return differencesOf(usual, [change]).some((one) => one.type === 'extra' || isOtherState(one));
   };
-  // A retry is awaited for so long that even a rare timer falls into it.
+  // A retry is awaited for so long that even an infrequent timer fires meanwhile.
   const isTimer = ({ table }: Change): boolean =>
     calls.some((call) => call.isJob && tableOf(call) === table) &&
     !normal.calls.some((call) => tableOf(call) === table);
