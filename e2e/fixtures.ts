@@ -42,19 +42,23 @@ const markTourSeen = () => {
 /** Chromium's error for a request that it aborts when Docker creates a network; the page reloads the file. */
 const NETWORK_CHANGED = /net::ERR_(?:NETWORK_CHANGED|INTERNET_DISCONNECTED)/;
 
+/** Null while the page is loading, or is about to reload itself because a file is missing. */
+function loadState(): 'aborted' | 'whole' | null {
+  if (document.readyState !== 'complete') return null;
+  if (location.protocol === 'chrome-error:') return 'aborted';
+  return sessionStorage.getItem('orrery.reloads') === null ? 'whole' : null;
+}
+
 /**
- * Navigates, retrying after a network change. Chromium aborts loads while Docker creates a network, and does not reload
- * by itself when headless.
+ * Navigates until the page has all of its files. Chromium aborts loads while Docker creates a network, the page's own
+ * reloads too, and does not leave its error page by itself when headless.
  */
 export async function navigate(page: Page, go: () => Promise<unknown>): Promise<void> {
-  try {
-    await go();
-  } catch (error) {
-    if (!NETWORK_CHANGED.test(String(error))) throw error;
-    // Wait for the browser's error page, which would otherwise interrupt the retry.
-    await page.waitForURL('chrome-error://chromewebdata/');
-    await navigate(page, go);
-  }
+  // The error page is shown only after `go` has failed, and would interrupt an early retry.
+  const shown = new Promise((resolve) => page.once('domcontentloaded', resolve));
+  await go().catch((error: unknown) => (NETWORK_CHANGED.test(String(error)) ? shown : Promise.reject(error)));
+  const state = await page.waitForFunction(loadState, undefined, { polling: 50 });
+  if ((await state.jsonValue()) === 'aborted') await navigate(page, go);
 }
 
 const clipboardOf = (page: Page) => () => page.evaluate(() => navigator.clipboard.readText());

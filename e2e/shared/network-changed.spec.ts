@@ -27,6 +27,20 @@ test('aborted requests for the page, its script and the session key are retried'
   expect(asked.length).toBeGreaterThan(5);
 });
 
+test('the page loads although its first visits and its own reload are aborted', async ({ window }) => {
+  const { page } = window;
+  const start = new URL('/', page.url()).href;
+  const seen = { document: 0, script: 0, stylesheet: 0 };
+  const aborted = { document: [1, 2, 4], script: [1], stylesheet: [1] };
+  await page.route(/\/(?:assets\/index-.*)?$/, (route) => {
+    const type = route.request().resourceType() as keyof typeof seen;
+    return aborted[type].includes((seen[type] += 1)) ? route.abort('internetdisconnected') : route.continue();
+  });
+  await navigate(page, () => page.goto(start));
+  await window.expectRunning();
+  expect(seen.document).toBeGreaterThanOrEqual(5);
+});
+
 test('a render error affects only its page, and a restarted panel explains how to sign in again', async ({
   window,
   shared,
