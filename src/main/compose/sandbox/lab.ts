@@ -112,7 +112,7 @@ class Trial {
     if (action.type === 'cut-always') return this.#cutAgain(call);
     if (this.#hold.later > 0) return this.#areBothHeld ? this.#hold.verdict : 'pass';
     if (action.type === 'lag' || action.type === 'read-around') return ((this.#isInForce = true), 'pass');
-    const type = action.type === 'cut-commit' ? 'cut-before' : action.type;
+    const { type } = action;
     if (type === 'cut-before' || type === 'kill') call.isUnserved = true;
     if (type !== 'cut-before' && type !== 'cut-after') return this.#hold.verdict;
     this.#isInForce = true;
@@ -319,6 +319,8 @@ class Trial {
     const { reads } = this.#before;
     if (reads === null) return null;
     this.#isObserving = true;
+    // A cache outlives a service that the fault has crashed.
+    await this.#bench.services.awaitRunning();
     const after = await this.#bench.writes.read(this.#plan.write);
     await untilQuiet(this.#bench, 0);
     this.#isObserving = false;

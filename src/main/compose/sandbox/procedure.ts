@@ -19,10 +19,10 @@ import {
   repeatedCutOf,
 } from '#core/compose/resilience/experiments/points.ts';
 import { lagsOf } from '#core/compose/resilience/experiments/replicas.ts';
-import { readsShowing } from '#core/compose/resilience/experiments/stale-reads.ts';
+import { readsShowing, showsSecond } from '#core/compose/resilience/experiments/stale-reads.ts';
 import { failingInRaces, listOf } from '#core/compose/resilience/experiments/write-results.ts';
 import { message } from '#core/compose/resilience/message.ts';
-import type { ExperimentPlan, WriteFault } from '#core/compose/resilience/recording/experiment-events.ts';
+import type { Experiment, ExperimentPlan, WriteFault } from '#core/compose/resilience/recording/experiment-events.ts';
 import { LateJobSearch } from './late-job-search.ts';
 import { Learner } from './learner.ts';
 import { ReplicaCheck } from './replica-check.ts';
@@ -35,6 +35,7 @@ import {
   onSameRecord,
   rewritesText,
   withOtherTexts,
+  withOtherValues,
   withRecordsSwapped,
 } from './variants.ts';
 
@@ -133,7 +134,17 @@ export class Procedure {
     await this.#interrupt(write, cutsOf(experiments.normalOf(write)));
     if (!bench.writes.learned[write]?.reads().length) return;
     for (const action of cacheCutsOf(experiments.normalOf(write)))
-      await this.#tester.test({ write, sent: [write], action });
+      await this.#survives({ write, sent: [write], action });
+  }
+
+  /** Returns the experiment, if its outcome is right. A call that the application has retried is then made to fail for good. */
+  async #survives(plan: ExperimentPlan): Promise<Experiment | undefined> {
+    const { experiments } = this.#context;
+    if (await this.#tester.test(plan)) return undefined;
+    const last = experiments.like(plan).at(-1);
+    const repeated = last && repeatedCutOf(experiments.normalOf(plan.write), last);
+    if (repeated) await this.#tester.test({ ...plan, action: repeated });
+    return last;
   }
 
   /** A sender that gives its request an identity also delivers it again after a failure. Any request is retried if it may have left a lock. */
@@ -141,16 +152,12 @@ export class Procedure {
     const sent = this.#context.experiments.hasIdentity(write) ? [write, write] : [write];
     const { experiments, bench } = this.#context;
     for (const action of actions) {
-      if (await this.#tester.test({ write, sent, action })) continue;
-      const last = experiments.like({ write, sent, action }).at(-1);
+      const last = await this.#survives({ write, sent, action });
       if (last === undefined) continue;
-      const normal = experiments.normalOf(write);
-      const repeated = repeatedCutOf(normal, last);
-      if (repeated) await this.#tester.test({ write, sent, action: repeated });
       // A kill also ends a session in memory, without which the retry is refused in any case.
       const losesSteps = action.type === 'kill' && bench.writes.freshCopyOf(write)?.steps.length;
       const [inTurn] = experiments.like({ write, sent: [write, write] });
-      if (!losesSteps && mayLockOut(normal, inTurn, last))
+      if (!losesSteps && mayLockOut(experiments.normalOf(write), inTurn, last))
         await this.#tester.test({ write, sent: [write, write], action: { ...action, isRetried: true } });
     }
   }
@@ -208,20 +215,23 @@ export class Procedure {
     if (!holds[0] || !bench.writes.learned[write]?.reads().length) return;
     // No restore reaches an unreadable cache, so the write has to clear what later ones have left there.
     if (normal.calls.some(({ to }) => normal.isUnreadable(to))) await this.#tester.refer({ write, sent: [write] });
-    const reference: ExperimentPlan = { write, sent: [write], action: { ...holds[0], type: 'read-around' } };
-    if (readsShowing(await this.#tester.refer(reference)).length > 0)
+    const alone = await this.#tester.refer({ write, sent: [write], action: { ...holds[0], type: 'read-around' } });
+    if (readsShowing(alone).length > 0)
       for (const action of holds) if (await this.#tester.test({ write, sent: [write], action })) return;
-    await this.#raceCacheWrites(write);
+    await this.#raceCacheWrites(write, alone);
   }
 
   /** Lets a second write overtake the first between the database and the cache. */
-  async #raceCacheWrites(write: number): Promise<void> {
+  async #raceCacheWrites(write: number, alone: Experiment): Promise<void> {
     const holds = cacheHoldsOf(this.#context.experiments.normalOf(write));
     if (!holds[0]) return;
-    const plan = { write, sent: [write, (await withOtherTexts(this.#context, write)) ?? write] };
-    const reference = await this.#tester.refer({ ...plan, action: { ...holds[0], type: 'read-around' } });
-    if (readsShowing(reference).length === 0) return;
-    for (const action of holds) if (await this.#tester.test({ ...plan, action })) return;
+    for await (const other of withOtherValues(this.#context, write)) {
+      const plan = { write, sent: [write, other] };
+      const reference = await this.#tester.refer({ ...plan, action: { ...holds[0], type: 'read-around' } });
+      if (!showsSecond(alone, reference)) continue;
+      for (const action of holds) if (await this.#tester.test({ ...plan, action })) break;
+      return;
+    }
   }
 
   /** Edits or deletes the write's record while its job waits. */

@@ -11,7 +11,7 @@ import {
   referenceMs,
   tracesOf,
 } from '#core/compose/resilience/experiments/patience.ts';
-import { comparesReads, isFollowUp, isRace } from '#core/compose/resilience/experiments/points.ts';
+import { isFollowUp, isRace } from '#core/compose/resilience/experiments/points.ts';
 import { lagMsOf } from '#core/compose/resilience/experiments/replicas.ts';
 import { checkOf, isConfirmed } from '#core/compose/resilience/experiments/write-results.ts';
 import { isSameCause, isSameSighting, type Cause } from '#core/compose/resilience/experiments/write-row.ts';
@@ -123,7 +123,7 @@ export class Tester {
   async #repeatReferences(plan: ExperimentPlan): Promise<void> {
     const { experiments, bench } = this.#context;
     const { action } = plan;
-    if (action && comparesReads(plan) && action.type !== 'cut-commit')
+    if (action?.type === 'read-during' || action?.type === 'write-during')
       await this.refer({ ...plan, action: { ...action, type: 'read-around' } });
     if (!isRace(plan)) return;
     const references = experiments.referencesOf(plan).filter(({ sent }) => sent.length > 1);

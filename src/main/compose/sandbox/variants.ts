@@ -1,13 +1,16 @@
-/** Derives the cases that a smoke test does not contain: two writes on one record, one on two records, swapped records, other texts, and an edit during a job. */
+/** Derives the cases that a smoke test does not contain: two writes on one record, one on two records, swapped records, other texts or numbers, and an edit during a job. */
 import type { EventOf } from '#core/compose/resilience/recording/events.ts';
 import { fillTemplate } from '#core/compose/workload/carried-values.ts';
 import type { Noted } from '#core/compose/workload/learned-requests.ts';
+import { otherNumbers } from '#core/compose/workload/other-numbers.ts';
 import { swappedRecords } from '#core/compose/workload/swapped-records.ts';
 import type { ProjectRequest } from '../resilience/project-request.ts';
 import { freshCopyOf, textsOf, type FreshCopy } from './fresh-copies.ts';
 import { requestOf } from './learned-writes.ts';
 import type { Context } from './tester.ts';
 import type { FollowUp } from './writes.ts';
+
+const NUMBERS_MAX = 3;
 
 /** Adds a write that is judged as `parent` is. Returns its number. */
 export function derive(
@@ -93,6 +96,18 @@ export async function withOtherTexts(context: Context, write: number): Promise<n
   if (!template || textsOf(template).length === 0 || writes.freshCopyOf(write)) return null;
   const prepared = await writes.prepare(freshCopyOf(template.history, [template], textsOf));
   return prepared && derive(context, write, prepared.request, writes.stateOf(write));
+}
+
+/** The writes that may store another value after this one. The last is the same again, which moves a counter. */
+export async function* withOtherValues(context: Context, write: number): AsyncGenerator<number> {
+  const { writes } = context.bench;
+  const reworded = await withOtherTexts(context, write);
+  if (reworded !== null) yield reworded;
+  const { template } = writes.learned[write] ?? {};
+  const renumbered = template && !writes.freshCopyOf(write) ? otherNumbers(template.noted.captured) : [];
+  for (const captured of renumbered.slice(0, NUMBERS_MAX))
+    yield derive(context, write, requestOf(captured), writes.stateOf(write));
+  yield write;
 }
 
 /** Whether it changes a text of an existing row. Equal requests cannot overwrite each other's text, as two keys of one JSON column do. */

@@ -20,11 +20,13 @@ export type Recorded = EventOf<'experiment'>;
 const SHARED_BY_MIN = 3;
 
 export const planKey = ({ write, sent, action }: ExperimentPlan): string =>
-  `${write} ${sent.join()} ${action ? `${action.type} ${pointKey(action.point)} ${action.isAtOnce} ${action.awaitsJobs} ${action.isRetried}` : ''}`;
+  `${write} ${sent.join()} ${action ? `${action.type} ${pointKey(action.point)} ${action.isAtOnce} ${action.awaitsJobs} ${action.isRetried} ${action.hasReads}` : ''}`;
 
 export class Experiments {
   setting: Setting;
-  readonly logs = new LogIndex();
+  readonly logs: LogIndex;
+  /** By write, its experiments from before its late job was known. */
+  readonly superseded = new Map<number, Experiments>();
   /** By write, why it is not tested. */
   readonly untested = new Map<number, ResilienceMessage>();
   readonly #derived = new Map<number, EventOf<'write-derived'>>();
@@ -36,8 +38,8 @@ export class Experiments {
   /** By learned write, until it gets another experiment without a fault. */
   readonly #judgements = new Map<number, WeakMap<Experiment, Judgement>>();
 
-  constructor(setting: Setting) {
-    this.setting = setting;
+  constructor(setting: Setting, logs = new LogIndex()) {
+    [this.setting, this.logs] = [setting, logs];
   }
 
   add(event: RecordedEvent): void {
@@ -46,7 +48,7 @@ export class Experiments {
     else if (event.type === 'write-derived') this.#derived.set(event.write, event);
     else if (event.type === 'write-tested') this.#tested.add(`${event.write} ${event.fault}`);
     else if (event.type === 'background') this.#addBackground(event.calls);
-    else if (event.type === 'write-relearned' && event.hasLateJob) this.#forget(event.write);
+    else if (event.type === 'write-relearned' && event.hasLateJob) this.#supersede(event.write);
     else if (event.type === 'write-relearned')
       this.#all.set(
         event.write,
@@ -60,7 +62,10 @@ export class Experiments {
     }
   }
 
-  #forget(write: number): void {
+  #supersede(write: number): void {
+    const earlier = new Experiments(this.setting, this.logs);
+    for (const event of [...this.#derived.values(), ...this.all]) earlier.add(event);
+    this.superseded.set(write, earlier);
     for (const one of this.#all.keys()) if (this.parentOf(one) === write) this.#all.delete(one);
     for (const fault of this.setting.faults) this.#tested.delete(`${write} ${fault}`);
     for (const cache of [this.#normals, this.#judgements]) cache.delete(write);
@@ -195,8 +200,6 @@ export class Experiments {
       case 'read-during':
       case 'read-around':
         return judgeReads(this.#readsAround({ write, sent }), experiment);
-      case 'cut-commit':
-        return judgeRolledBack(normal, experiment);
       case 'write-during':
         return judgeOvertaken(
           normal,
@@ -205,6 +208,7 @@ export class Experiments {
           experiment,
         );
       default:
+        if (action?.hasReads) return judgeRolledBack(normal, experiment);
         // Older recordings lack the flag.
         if (action && (action.isRetried ?? (sent.length > 1 && !this.hasIdentity(write))))
           return judgeRetry(normal, this.like({ write, sent })[0], experiment);

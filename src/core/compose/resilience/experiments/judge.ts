@@ -18,6 +18,8 @@ export type Judgement = {
   remarks: Difference[];
   /** Set if a failed request has only added rows to these tables, to which reads add rows too. */
   logs?: string[];
+  /** The fields of reads that show the defect, where `differences` only name its tables. */
+  shown?: Difference[];
   /** Set if the experiment's action does not name the kind of defect. */
   trigger?: Cause['trigger'];
   /** Why an outcome that is not wrong is no pass either. */

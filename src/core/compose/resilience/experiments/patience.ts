@@ -127,7 +127,7 @@ export function patienceMs(
   if (isRace(experiment))
     return kind === null ? usualMs : settledMs + (lacksJobs(() => normal, experiment) ? SUSPICION_MS : 0);
   // Some applications clear a cache once more after a delay.
-  if (comparesReads(experiment)) return kind === null ? 0 : settledMs + SUSPICION_MS;
+  if (comparesReads(experiment)) return (kind ?? doubt) ? settledMs + SUSPICION_MS : 0;
   if (kind === 'repeated-write') return Math.max(usualMs, SETTLE_MS);
   if (kind !== null) {
     const hasTraces = [...differences, ...remarks].some(({ type }) => type !== 'missing');

@@ -248,7 +248,7 @@ export function cacheCutsOf(normal: NormalOutcome): Action[] {
   const updates = (call: UsualCall): boolean =>
     normal.effect.some(({ op, table }) => op === 'update' && table === tableOf(call));
   const commit = set >= 0 && units.slice(set).find((unit) => !mayBeCache(normal, unit) && unit.calls.some(updates));
-  return commit ? [at(normal, 'cut-commit', commit.last)] : [];
+  return commit ? [{ ...at(normal, 'cut-before', commit.last), hasReads: true }] : [];
 }
 
 /** Where a request that has committed an update, and so released its lock, may copy the row to a cache or an index. */
@@ -264,7 +264,7 @@ export function cacheHoldsOf(normal: NormalOutcome): Action[] {
 
 /** Whether the smoke test's reads, and not the rows, are its outcome. */
 export const comparesReads = ({ action }: Pick<ExperimentPlan, 'action'>): boolean =>
-  ['read-during', 'read-around', 'write-during', 'cut-commit'].includes(action?.type ?? '');
+  action?.hasReads ?? ['read-during', 'read-around', 'write-during'].includes(action?.type ?? '');
 
 /**
  * Where a change becomes visible, after the request has written to what may be a cache. If it writes there only afterwards,

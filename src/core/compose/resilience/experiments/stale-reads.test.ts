@@ -1,5 +1,6 @@
 /** A cache that two writes reach in another order than the database, or that a failed write has set. */
 import { expect, test } from 'vitest';
+import type { Row } from '#protocol/store-changes.ts';
 import { at, call, Notes, updated } from './experiments.testing.ts';
 import { cacheCutsOf, cacheHoldsOf } from './points.ts';
 
@@ -9,6 +10,7 @@ const outcome = (stored: number, cached: number, clock = 0) => ({
   rows: [updated('posts', { id: 1, likes: 0 }, { likes: stored })],
   shown: [updated('GET /post', { id: 1, likes: 0, clock: 0 }, { likes: cached, clock })],
 });
+const showing = (before: Row, after: Row) => ({ rows: [], shown: [updated('GET /post', { id: 1, ...before }, after)] });
 const learned = (calls = [update, set]) =>
   new Notes([{ request: 'POST /likes', appended: [] }]).learn(0, { rows: outcome(1, 1).rows, calls });
 
@@ -45,9 +47,29 @@ test.each([
 test.each([
   ['shows the value that was rolled back', { ...outcome(0, 1), rows: [] }, 'partial-write'],
   ['shows the old value, beside a clock', { ...outcome(0, 0, 3), rows: [] }, null],
+  ['shows that value in a text', showing({ text: '0 likes' }, { text: '1 likes' }), 'partial-write'],
+  ['shows another counter in a text', showing({ text: '20 views' }, { text: '21 views' }), null],
   ['shows what a retry has stored', outcome(1, 1), null],
 ])('the verdict on a failed write whose read %s', (_, seen, kind) => {
   const notes = learned([set, update]);
-  const cut = notes.run({ write: 0, sent: [0], action: at('cut-commit', update) }, { ...seen, statuses: [500] });
+  const cut = notes.run(
+    { write: 0, sent: [0], action: { ...at('cut-before', update), hasReads: true } },
+    { ...seen, statuses: [500] },
+  );
   expect([notes.experiments.faultOf(cut), notes.experiments.judge(cut).kind]).toEqual(['cut', kind]);
+});
+
+test.each([
+  ['a failed commit', { ...at('cut-before', update), hasReads: true as const }, [500]],
+  ['a simultaneous read', at('read-during', update), [200]],
+  ['a second write', at('write-during', set), [200, 200]],
+])('a read that fails after %s is no pass', (_, action, statuses) => {
+  const notes = learned([set, update]);
+  const plan = { write: 0, sent: statuses.map(() => 0) };
+  notes.run({ ...plan, action: at('read-around', set) }, outcome(1, 1));
+  const doubtAfter = (status: string) => {
+    const seen = { ...showing({ '(status)': '200' }, { '(status)': status }), statuses };
+    return notes.experiments.judge(notes.run({ ...plan, action }, seen)).doubt?.values;
+  };
+  expect([doubtAfter('500'), doubtAfter('200')]).toEqual([{ names: 'db: GET /post' }, undefined]);
 });

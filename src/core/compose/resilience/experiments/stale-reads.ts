@@ -1,6 +1,7 @@
 /** What the smoke test's reads show of a write, and whether a simultaneous request leaves an old value in a cache. Pure. */
 import type { Cell, Row, RowChange } from '#protocol/store-changes.ts';
 import { parseJson } from '../../workload/json-text.ts';
+import { message } from '../message.ts';
 import type { Change, Experiment } from '../recording/experiment-events.ts';
 import type { HttpResponse } from '../recording/response-classifier.ts';
 import { differencesOf, type Difference } from './differences.ts';
@@ -53,14 +54,13 @@ export function judgeReads(references: readonly Experiment[], experiment: Experi
   const { shown = [] } = experiment;
   const stale = references.map((reference) => {
     const expected = reference.shown ?? [];
-    const statusIn = (some: typeof shown, key: number) => some.find((one) => one.key === key)?.cells[STATUS]?.to;
     // An error lacks the new fields too.
-    const answered = shown.filter(({ key }) => [undefined, statusIn(expected, key)].includes(statusIn(shown, key)));
+    const answered = shown.filter((read) => !failedIn(experiment, reference).includes(read));
     const keys = new Set(answered.map(({ key }) => key));
     const compared = expected.filter(({ key }) => keys.has(key));
     return differencesOf(compared, answered).filter(({ type }) => type === 'missing');
   });
-  return judgeStale(stale, experiment);
+  return judgeStale(stale, references, experiment);
 }
 
 /**
@@ -82,7 +82,7 @@ export function judgeOvertaken(
       ? []
       : differencesOf(reference.shown ?? [], shown).filter((one) => !hasField(moved, one)),
   );
-  return judgeStale(stale, experiment);
+  return judgeStale(stale, inTurn, experiment);
 }
 
 /**
@@ -90,26 +90,57 @@ export function judgeOvertaken(
  * old value to its new one, which a clock does not.
  */
 export function judgeRolledBack(normal: NormalOutcome, { responses, changes, shown = [] }: Experiment): Judgement {
-  const fields = responses[0]?.isAcknowledged ? [] : shown.flatMap(({ cells }) => Object.values(cells));
-  const differences = differencesOf(normal.effect, normal.compared(changes)).filter(
-    (one) =>
-      one.op === 'update' &&
-      one.type === 'missing' &&
-      fields.some(({ from, to }) => from === one.expected?.from && to === one.expected?.to),
+  const undone = differencesOf(normal.effect, normal.compared(changes)).filter(
+    ({ op, type }) => op === 'update' && type === 'missing',
   );
-  return { kind: differences.length > 0 ? 'partial-write' : null, differences, remarks: [] };
+  if (responses[0]?.isAcknowledged || undone.length === 0) return unlessFailed([]);
+  const fields = differencesOf([], shown).filter((field) => undone.some((update) => shows(field, update)));
+  if (fields.length === 0) return unlessFailed(shown.filter(({ cells }) => STATUS in cells));
+  const differences = undone.filter((update) => fields.some((field) => shows(field, update)));
+  return { kind: 'partial-write', trigger: 'rolled-back', differences, shown: fields, remarks: [] };
+}
+
+function shows(field: Difference, update: Difference): boolean {
+  if (field.op !== 'update' || update.op !== 'update' || field.column === STATUS) return false;
+  const [{ seen }, { expected }] = [field, update];
+  if (seen?.edit !== undefined) return seen.edit === expected?.edit;
+  return seen?.from === expected?.from && seen?.to === expected?.to;
+}
+
+/** Passes, unless there are reads that have failed. They say nothing about their cache. */
+function unlessFailed(reads: readonly Change[]): Judgement {
+  const names = [...new Set(reads.map(placeOf))].join(', ');
+  const doubt = message('resilience.write.unread', { names });
+  return { kind: null, differences: [], remarks: [], ...(names && { doubt }) };
+}
+
+/** The reads whose status is neither that from before the write, nor that of the reference. */
+function failedIn({ shown = [] }: Experiment, reference: Experiment): Change[] {
+  const usualOf = (key: number): number | undefined =>
+    reference.shown?.find((one) => one.key === key)?.cells[STATUS]?.to;
+  return shown.filter(({ key, cells }) => ![undefined, usualOf(key)].includes(cells[STATUS]?.to));
 }
 
 const hasField = (some: readonly Difference[], one: Difference): boolean =>
   some.some((other) => placeOf(other) === placeOf(one) && other.column === one.column);
 
 /** Takes the fields that are stale by each reference. */
-function judgeStale([first = [], ...others]: readonly Difference[][], { responses }: Experiment): Judgement {
+function judgeStale(
+  [first = [], ...others]: readonly Difference[][],
+  [reference]: readonly Experiment[],
+  experiment: Experiment,
+): Judgement {
+  if (!reference || !experiment.responses.every(({ isAcknowledged }) => isAcknowledged)) return unlessFailed([]);
   const differences = first.filter((one) => others.every((stale) => hasField(stale, one)));
-  const isStale = differences.length > 0 && responses.every(({ isAcknowledged }) => isAcknowledged);
-  return { kind: isStale ? 'race' : null, differences: isStale ? differences : [], remarks: [] };
+  if (differences.length > 0) return { kind: 'race', differences, remarks: [] };
+  return unlessFailed(failedIn(experiment, reference).filter((one) => readsShowing(reference).includes(placeOf(one))));
 }
 
 /** The reads that respond differently after an acknowledged write. */
 export const readsShowing = ({ responses, shown = [] }: Experiment): string[] =>
   responses.every(({ isAcknowledged }) => isAcknowledged) ? shown.filter(differs).map(placeOf) : [];
+
+/** Whether the reads tell two writes `inTurn` from the first `alone`. Otherwise no order of the two can leave them stale. */
+export const showsSecond = (alone: Experiment, inTurn: Experiment): boolean =>
+  inTurn.responses.every(({ isAcknowledged }) => isAcknowledged) &&
+  differencesOf(alone.shown ?? [], inTurn.shown ?? []).some((one) => one.op === 'update' && !one.seen?.isTime);

@@ -107,16 +107,31 @@ export function checkOf(experiments: Experiments, plan: ExperimentPlan): string 
 type Sighting = { one: Recorded; cause: Cause };
 type Check = { write: number; fault: WriteFault; own: Recorded[]; runMs: number };
 
-function cellOf(experiments: Experiments, { write, fault, own, runMs }: Check): WriteCell | null {
-  const wrong = own.filter((one) => experiments.causesOf(one).length > 0);
-  const sightings = wrong
-    .filter((one) => isConfirmed(experiments, one))
+function weaknessesIn(experiments: Experiments, { own, runMs }: Check): WriteWeakness[] {
+  const sightings = own
+    .filter((one) => experiments.causesOf(one).length > 0 && isConfirmed(experiments, one))
     .flatMap((one) => experiments.causesOf(one).map((cause) => ({ one, cause })));
   const isAlike = (a: Sighting, b: Sighting): boolean =>
     isSameSighting(a.cause, b.cause) && checkOf(experiments, a.one) === checkOf(experiments, b.one);
-  const weaknesses = sightings
+  return sightings
     .filter((sighting) => sightings.find((other) => isAlike(sighting, other)) === sighting)
     .map(({ one, cause }) => weaknessOf(experiments, one, cause, runMs));
+}
+
+/** What was found without the write's late job stands until the check has been completed with it. */
+function earlierWeaknessesIn(experiments: Experiments, check: Check): WriteWeakness[] {
+  const { write, fault } = check;
+  const earlier = experiments.superseded.get(write);
+  if (earlier === undefined || experiments.isTested(write, fault)) return [];
+  const own = earlier.all.filter((one) => earlier.writesIn(one).includes(write) && earlier.faultOf(one) === fault);
+  return weaknessesIn(earlier, { ...check, own });
+}
+
+function cellOf(experiments: Experiments, check: Check): WriteCell | null {
+  const { write, fault, own } = check;
+  const earlier = earlierWeaknessesIn(experiments, check);
+  const found = weaknessesIn(experiments, check).filter((one) => !earlier.some((other) => isSameSighting(one, other)));
+  const weaknesses = [...earlier, ...found];
   const cell = (state: WriteCell['state'], ...said: ResilienceMessage[]): WriteCell => ({
     fault,
     state,
@@ -125,7 +140,7 @@ function cellOf(experiments: Experiments, { write, fault, own, runMs }: Check): 
   });
   if (weaknesses.length > 0) return cell('weak');
   if (!experiments.isTested(write, fault)) return null;
-  const [suspect] = wrong;
+  const suspect = own.find((one) => experiments.causesOf(one).length > 0);
   if (suspect !== undefined) {
     const places = listOf(experiments.causesOf(suspect).flatMap((cause) => cause.places));
     return cell('unclear', message('resilience.write.unconfirmed', { places }), whenOf(suspect));
@@ -169,8 +184,7 @@ const commandOf = ({ command, to }: Point): string => command ?? `a call to ${to
 function whenOf({ action, sent }: Experiment): ResilienceMessage {
   if (action === undefined) return message(`resilience.write.when.${sent.length > 1 ? 'again' : 'late'}`);
   const { from, previous } = action.point;
-  const type = action.type === 'cut-commit' ? 'cut-before' : action.type;
-  return message(`resilience.write.when.${action.isAtOnce ? 'at-once' : type}`, {
+  return message(`resilience.write.when.${action.isAtOnce ? 'at-once' : action.type}`, {
     edge: edgeText(action.point),
     service: from,
     command: commandOf(action.point),
@@ -182,7 +196,7 @@ function whenOf({ action, sent }: Experiment): ResilienceMessage {
 function weaknessOf(experiments: Experiments, experiment: Recorded, cause: Cause, runMs: number): WriteWeakness {
   const { write, action, responses, waitedMs, startMs } = experiment;
   const normal = experiments.normalOf(write);
-  const { differences: all, logs } = experiments.judge(experiment);
+  const { differences: all, logs, shown } = experiments.judge(experiment);
   const { own = [], other = [] } = Object.groupBy(all, (one) =>
     cause.places.includes(placeOf(one)) ? 'own' : 'other',
   );
@@ -198,6 +212,7 @@ function weaknessOf(experiments: Experiments, experiment: Recorded, cause: Cause
     other: requests.at(-1) ?? '',
     status: responses.map(({ status }) => status ?? '–').join(', '),
     places: listOf(wrong) || 'none',
+    ...(shown && { reads: listOf(shown.map(placeOf)) }),
     kept: listOf(logs ?? changesOf(normal).filter((place) => !wrong.includes(place))) || 'none',
     time: formatRoundedMs(waitedMs),
   });
@@ -231,7 +246,7 @@ function weaknessOf(experiments: Experiments, experiment: Recorded, cause: Cause
     when: whenOf(experiment),
     remedy: message(`resilience.write.fix.${remedy}`),
     edge: { from, to, port },
-    differences: differences.slice(0, DIFFERENCES_MAX),
+    differences: (shown ?? differences).slice(0, DIFFERENCES_MAX),
     runMs,
     log: logged.map((line) => logLineOf(line, runMs, startMs)),
   };

@@ -6,16 +6,16 @@ import type { WriteFault } from '../recording/experiment-events.ts';
 import type { WeaknessKind } from '../weakness-kind.ts';
 import type { Difference } from './differences.ts';
 
-/** The defects that are a kind of their own, whichever tables they damage. All but the last two are named after their experiment. */
+/** The defects that are a kind of their own, whichever tables they damage. All but the last three are named after their experiment. */
 export const TRIGGERS = [
   'delay',
   'lag',
   'replicas',
   'read-during',
   'write-during',
-  'cut-commit',
   'follow-up',
   'stale-edit',
+  'rolled-back',
   'left-key',
   'left-row',
 ] as const;

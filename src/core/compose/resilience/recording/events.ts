@@ -216,7 +216,7 @@ export const recordedEvent = z.discriminatedUnion('type', [
   }),
   /**
    * The write's experiments without a fault are void: they ran with replicas that may each have run its job. If it `hasLateJob`,
-   * all of them are void, because they ended before that job.
+   * all of them are repeated, because they ended before that job. Their findings stand until then.
    */
   event('write-relearned', { write: z.number(), hasLateJob: z.literal(true).exactOptional() }),
   /** More calls that are made without any request. */

@@ -17,6 +17,8 @@ const cell = z.object({
   to: number,
   /** `to` without the ids that the experiment has created, if it holds any. */
   masked: number.exactOptional(),
+  /** Equal for two updates that replace the same words and digits, however those are formatted. */
+  edit: number.exactOptional(),
   /** How far a number has moved. */
   by: number.exactOptional(),
   /** The column of an existing row had no value. */
@@ -78,7 +80,7 @@ const plan = z.object({
    * smoke test's reads run. `read-around` is its reference, with reads only before and after the write. Under `overlap` both writes
    * execute the call before either commits it. `follow-up` keeps a job's call waiting while a later write changes its record.
    * `stale-edit` keeps that later write's call waiting while the job ends. `write-during` keeps a call to a cache waiting while a
-   * second write runs, and has `read-around` of both writes as its reference. `cut-commit` is `cut-before` with reads around it.
+   * second write runs, and has `read-around` of both writes as its reference.
    */
   action: z
     .object({
@@ -86,7 +88,6 @@ const plan = z.object({
         'cut-before',
         'cut-after',
         'cut-always',
-        'cut-commit',
         'kill',
         'hold',
         'overlap',
@@ -106,6 +107,8 @@ const plan = z.object({
       awaitsJobs: flag,
       /** For a cut or a kill: the second write is sent again for as long as it is refused. */
       isRetried: flag,
+      /** For a cut: the smoke test's reads run before and after the write. */
+      hasReads: flag,
       /** For `stale-edit`: where the job waits until the later write has read its record. */
       job: point.exactOptional(),
     })

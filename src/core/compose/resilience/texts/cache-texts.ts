@@ -33,15 +33,20 @@ export const cacheTexts: Record<ResilienceMessage['text'], Text> = {
     'Les deux écritures atteignent le cache ou l’index dans un autre ordre que la base. Supprimez l’entrée au lieu de l’écrire, ou ne l’écrivez que si sa version est plus récente.',
     'Las dos escrituras llegan a la caché o al índice en otro orden que a la base de datos. Elimine la entrada en vez de escribirla, o escríbala solo si su versión es más reciente.',
   ],
-  'resilience.write.seen.cut-commit': [
-    '{request} fails without changing {places}, but a read still responds with the new values after {time}',
-    '{request} échoue sans modifier {places}, mais une lecture répond encore avec les nouvelles valeurs après {time}',
-    '{request} falla sin cambiar {places}, pero una lectura sigue respondiendo con los valores nuevos tras {time}',
+  'resilience.write.seen.rolled-back': [
+    '{request} fails without changing {places}, but {reads} still responds with the new values after {time}',
+    '{request} échoue sans modifier {places}, mais {reads} répond encore avec les nouvelles valeurs après {time}',
+    '{request} falla sin cambiar {places}, pero {reads} sigue respondiendo con los valores nuevos tras {time}',
   ],
-  'resilience.write.fix.cut-commit': [
+  'resilience.write.fix.rolled-back': [
     'The cache is set before the change is committed, and no rollback reaches it. Clear the entry after the COMMIT instead.',
     'Le cache est écrit avant la validation, et aucune annulation ne l’atteint. Supprimez plutôt l’entrée après le COMMIT.',
     'La caché se escribe antes de confirmarse el cambio, y ninguna reversión la alcanza. En su lugar, elimine la entrada tras el COMMIT.',
+  ],
+  'resilience.write.unread': [
+    '{names} no longer responds with its usual status, so a stale cache cannot be ruled out',
+    '{names} ne répond plus avec son statut habituel ; un cache périmé ne peut donc pas être exclu',
+    '{names} ya no responde con su estado habitual, así que no se puede descartar una caché obsoleta',
   ],
   'resilience.write.seen.left-row': [
     '{request} is interrupted, and leaves {places} locked; its retry is still refused after {time}',

@@ -1,0 +1,34 @@
+import { expect, test } from 'vitest';
+import { message } from '../message.ts';
+import { writeFindingsOf } from '../result/write-findings.ts';
+import { at, call, inserted, Notes } from './experiments.testing.ts';
+import { writeRowsOf } from './write-results.ts';
+
+const [order, item] = [inserted('orders', { id: 1 }), inserted('items', { id: 1 })];
+const whole = { rows: [order, item], calls: [call('INSERT orders'), call('INSERT items')] };
+
+/** Learns the write, and cuts it twice. */
+function cut(notes: Notes, rows: typeof whole.rows): void {
+  const plan = { write: 0, sent: [0], action: at('cut-before', call('INSERT items')) };
+  notes.learn(0, whole);
+  for (let times = 0; times < 2; times += 1) notes.run(plan, { rows, statuses: [500] });
+  notes.run({ write: 0, sent: [0] }, whole);
+}
+const complete = (notes: Notes) => notes.record({ type: 'write-tested', atMs: 0, write: 0, fault: 'cut' });
+const reason = message('resilience.write.untested.rejected', { status: 401 });
+
+test.each<[string, (notes: Notes) => void, number]>([
+  ['is stopped at once', () => undefined, 1],
+  ['cannot learn it', (notes) => notes.record({ type: 'write-untested', atMs: 0, write: 0, reason }), 1],
+  ['has found the same so far', (notes) => cut(notes, [order]), 1],
+  ['has found nothing so far', (notes) => cut(notes, []), 1],
+  ['ends without one', (notes) => (cut(notes, []), complete(notes)), 0],
+])('the findings of a write whose test with its late job %s', (_, retest, count) => {
+  const notes = new Notes([{ request: 'POST /orders', appended: [] }]);
+  cut(notes, [order]);
+  complete(notes);
+  notes.record({ type: 'write-relearned', atMs: 0, write: 0, hasLateJob: true });
+  retest(notes);
+  const rows = writeRowsOf(notes.experiments, 0);
+  expect([rows[0]?.cells[0]?.weaknesses.length, writeFindingsOf(rows).length]).toEqual([count, count]);
+});
