@@ -38,12 +38,12 @@ const LONGEST: Record<string, string[]> = {
     'tap',
   ],
   resilience: [
+    'studio',
     'mill',
     'real-apps-wordpress',
     'market-defects',
     'market-fixed',
     'library',
-    'studio',
     'harbour',
     'real-apps-celery',
     'checkout-jobs',

@@ -155,6 +155,18 @@ test('a call that is cut after it is served arrives, and its response does not',
   ]);
 });
 
+test.each(['verdict', 'close'])('a held response waits for the next %s', (end) => {
+  const { gate, events, settled, send, query, decide } = connect();
+  const id = query('DELETE FROM orders');
+  decide('hold-after');
+  const packets = [id, send('callee', ''), send('callee', DONE), send('callee', DONE, { isRetransmitted: true })];
+  const state = () => [...packets.map((one) => settled.get(one)), events.at(-1)?.type];
+  expect(state()).toEqual(['pass', 'pass', undefined, undefined, 'call']);
+  if (end === 'close') gate.close();
+  else decide('pass');
+  expect(state()).toEqual(['pass', 'pass', 'pass', 'pass', 'ended']);
+});
+
 test('calls that differ only in their values have one name, also in a loop', () => {
   const { send, query, calls, decide } = connect();
   for (const sql of ["INSERT INTO a VALUES ('x')", "INSERT INTO a VALUES ('y')", "INSERT INTO b VALUES ('x')"]) {

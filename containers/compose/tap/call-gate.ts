@@ -31,6 +31,8 @@ type Connection = {
   open: number[];
   /** The packet of the call that awaits its verdict, and what the caller has sent since, in order. */
   held: Queued[];
+  /** What the container has sent since the verdict `hold-after`. */
+  heldResponse?: Queued[] | undefined;
   cutsResponse: boolean;
   /** Whether it has had a response, or is older than the gate. */
   isReused: boolean;
@@ -68,6 +70,8 @@ export class CallGate {
   readonly #connections = new WeakMap<CallTracker, Connection>();
   /** By the id of the held call. */
   readonly #undecided = new Map<number, Connection>();
+  /** By the id of the call whose response is held. */
+  readonly #delivered = new Map<number, Connection>();
   readonly #packet = new Packet();
   readonly #digestOf = memoize(CACHED_NAMES_MAX, (name) => hashOf(this.#salt, [name]));
   #lastId = 0;
@@ -89,16 +93,22 @@ export class CallGate {
       return this.#ports.settle(queued, 'pass');
     // This includes retransmissions, which would otherwise overtake the held packet.
     if (!isOutgoing && hasContent && connection.held.length > 0) return void connection.held.push(queued);
+    if (isOutgoing && hasContent && connection.heldResponse) return void connection.heldResponse.push(queued);
     const action = isOutgoing ? this.#addResponse(connection, packet) : this.#addRequest(connection, packet, queued);
     if (closes) this.#endCalls(connection);
     if (action !== 'hold') this.#ports.settle(queued, action);
   }
 
   decide(id: number, verdict: GateVerdict): void {
+    this.#releaseResponse(id);
     const connection = this.#undecided.get(id);
     const [first, ...later] = connection?.held.splice(0) ?? [];
     if (connection === undefined || first === undefined) return;
     this.#undecided.delete(id);
+    if (verdict === 'hold-after') {
+      connection.heldResponse = [];
+      this.#delivered.set(id, connection);
+    }
     connection.cutsResponse ||= verdict === 'cut-after';
     if (verdict === 'cut-before') connection.tracker.state = 'unserved';
     // The kernel then delivers the header and its body together, as it would have without the gate. A server that responds
@@ -114,6 +124,16 @@ export class CallGate {
   /** Lets every held call pass. */
   close(): void {
     for (const id of this.#undecided.keys()) this.decide(id, 'pass');
+    for (const id of this.#delivered.keys()) this.#releaseResponse(id);
+  }
+
+  #releaseResponse(id: number): void {
+    const connection = this.#delivered.get(id);
+    if (connection === undefined) return;
+    const { heldResponse = [] } = connection;
+    connection.heldResponse = undefined;
+    this.#delivered.delete(id);
+    for (const packet of heldResponse) this.add(packet);
   }
 
   #continues({ request }: Connection, { bytes, isOutgoing }: Queued): boolean {

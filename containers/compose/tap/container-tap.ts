@@ -13,7 +13,7 @@ import { PacketFaultInjector } from './packet-fault-injector.ts';
 import { PacketReader } from './packet-reader.ts';
 import { send, sendSoon, serveCommands } from './panel-channel.ts';
 import { hasNetwork, readSockets, socketCounts } from './proc-net.ts';
-import { ownPorts, socketTable } from './socket-table.ts';
+import { isReachable, ownPorts, socketTable } from './socket-table.ts';
 import { SocketWatch } from './socket-watch.ts';
 import { Traffic } from './traffic-core.ts';
 
@@ -33,6 +33,8 @@ class ContainerTap {
   #learner: Learner | null = null;
   #listeners: TapListener[] = [];
   #ownPorts: number[] = [];
+  /** The socket counts at the last successful check for a listener. An exit changes them. */
+  #listeningCounts: string | null = null;
   #reportedAtMs = performance.now();
   /** Set while captured packets wait for their report. */
   #busyReport: NodeJS.Timeout | null = null;
@@ -52,6 +54,7 @@ class ContainerTap {
   execute(command: TapCommand): TapRuleCounts | undefined {
     if (command.type === 'count-rules') return this.#injector.countRules();
     if (command.type === 'probe') this.#injector.probe();
+    else if (command.type === 'check-listening') this.#checkListening();
     else if (command.type === 'apply') this.#injector.apply(command.fault);
     else if (command.type === 'heal') this.#injector.heal(command.id);
     else if (command.type === 'gate')
@@ -77,6 +80,13 @@ class ContainerTap {
     // The last requests of a container show whether it finished them.
     await new Promise((resolve) => setTimeout(resolve, CAPTURE_LAG_US / 1_000));
     this.#report();
+  }
+
+  #checkListening(): void {
+    const counts = socketCounts();
+    if (counts === this.#listeningCounts) return;
+    this.#listeningCounts = isReachable(readSockets()) ? counts : null;
+    if (this.#listeningCounts === null) throw new Error('no port is open');
   }
 
   #msUntilReport(): number {

@@ -53,6 +53,9 @@ export function socketTable({ tcp, udp }: SocketRows): SocketTable {
   };
 }
 
+export const isReachable = ({ tcp }: Pick<SocketRows, 'tcp'>): boolean =>
+  tcp.some((row) => isListening(row) && !isLoopback(row.address));
+
 /** Ports that are bound only to loopback. */
 export function ownPorts({ tcp }: Pick<SocketRows, 'tcp'>): number[] {
   const listening = tcp.filter((row) => isListening(row) && row.address !== DOCKER_DNS);

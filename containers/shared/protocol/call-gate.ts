@@ -44,6 +44,7 @@ export type GateEvent = { atMs: number } & (
 
 /**
  * `cut-before` resets the connection in place of the call. `cut-after` closes it in place of the response, as a proxy or a
- * restarting server does. Several clients retry after that, but not after a reset.
+ * restarting server does. Several clients retry after that, but not after a reset. `hold-after` delivers the call, and holds
+ * its response until a second verdict.
  */
-export type GateVerdict = 'pass' | 'cut-before' | 'cut-after';
+export type GateVerdict = 'pass' | 'cut-before' | 'cut-after' | 'hold-after';

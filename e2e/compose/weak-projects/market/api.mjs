@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import http from 'node:http';
 import { text } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
-import { created, first, isFixed, onReplica, sql, transaction } from './database.mjs';
+import { created, first, isFixed, isUnavailable, onReplica, sql, transaction } from './database.mjs';
 import { forumRoutes } from './forum.mjs';
 import { officeRoutes } from './office.mjs';
 import { shelfRoutes } from './shelf.mjs';
@@ -183,7 +183,7 @@ http
     const [, id] = /^\/\w+\/([\da-f-]+)(?:\/|$)/.exec(request.url) ?? [];
     const route = routes[`${request.method} ${id ? request.url.replace(id, '*') : request.url}`] ?? (() => [404]);
     const [status, body = {}, headers = {}] = await text(request)
-      .then((sent) => route(JSON.parse(sent || '{}'), id, request.headers))
+      .then((sent) => (isUnavailable() ? [503] : route(JSON.parse(sent || '{}'), id, request.headers)))
       .catch((error) => (console.error(error), [503]));
     response.writeHead(status, { ...headers, 'content-type': 'application/json' }).end(JSON.stringify(body));
   })

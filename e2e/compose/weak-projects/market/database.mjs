@@ -1,9 +1,17 @@
 import pg from 'pg';
 
+let lostMs = 0;
+function onLost() {
+  if (process.env.ON_LOSS === 'exit') process.exit(1);
+  lostMs = Date.now();
+}
+/** As behind a circuit breaker, or with a client that reconnects after a backoff. */
+export const isUnavailable = () => process.env.ON_LOSS === 'pause' && Date.now() - lostMs < 1_500;
+
 const open = (host) =>
   new pg.Pool({ connectionString: process.env.DATABASE_URL.replace('@db', `@${host}`) })
     .on('error', () => undefined)
-    .on('connect', (client) => client.on('error', () => undefined));
+    .on('connect', (client) => client.on('error', onLost));
 const [pool, replica] = [open('db'), open('replica')];
 
 export const isFixed = Boolean(process.env.FIXED);

@@ -101,6 +101,11 @@ const EXPECTED: Record<string, string[]> = {
     'GET /report: not tested',
   ],
   'delayed-effects-new': ['GET /report: not tested'],
+  'written-caches-old': [
+    ...['rooms', 'fares', 'plans'].map((path) => `PUT /${path}/* cut: partial-write`),
+    ...['PUT /seats/*', 'PUT /rates/*'].map(racedInPair),
+  ],
+  'written-caches-new': [],
   'sound-designs-old': [
     ...['articles/*/likes', 'visitors', 'vouchers/claim', 'tickets', 'metered/debits'].map(
       (name) => `POST /${name} twice: race`,

@@ -34,6 +34,7 @@ export async function untilQuiet({ gates, signal }: Bench, minMs: number, quietM
 
 /** The sender of the previous request must have waited for its end. */
 export async function restore(bench: Bench, state: number): Promise<void> {
+  await bench.services.awaitRunning();
   await untilQuiet(bench, 0, IDLE_MS);
   await bench.stores.restore(state);
 }

@@ -24,6 +24,8 @@ export type SeenCall = {
   ended: Promise<void>;
   /** The ids in the response to an HTTP write. */
   issued: string[];
+  /** Lets a write be served now. Its response then waits for the verdict in its place. */
+  deliver(): void;
 };
 /** The verdict matters only for a write. */
 export type Decide = (seen: SeenCall) => GateVerdict | Promise<GateVerdict>;
@@ -126,7 +128,12 @@ export class Gates {
     const send = (verdict: GateVerdict): void => (role === 'write' ? tap.decide(id, verdict) : undefined);
     if (this.#session.taps.ignoredAddresses.has(peer)) return send('pass');
     const { promise: ended, resolve: end } = Promise.withResolvers<void>();
-    const seen = { ...this.#describe(callee, event.call, event.atMs), ended, issued: [] };
+    const seen = {
+      ...this.#describe(callee, event.call, event.atMs),
+      ended,
+      issued: [],
+      deliver: () => send('hold-after'),
+    };
     if (event.call.protocol === 'http' && role === 'write') this.#issuing.set(`${callee} ${id}`, seen);
     if (this.#issuing.size > ISSUING_MAX) this.#issuing.delete(this.#issuing.keys().next().value ?? '');
     if (this.replication.connects(seen.caller, callee)) return send('pass');
@@ -160,7 +167,7 @@ export class Gates {
     this.#open.delete(key);
   }
 
-  #describe(callee: string, gated: GatedCall, atMs: number): Omit<SeenCall, 'ended' | 'issued'> {
+  #describe(callee: string, gated: GatedCall, atMs: number): Omit<SeenCall, 'ended' | 'issued' | 'deliver'> {
     const { peer, callerPort, port, protocol, name, command, role, response, write, readsToo } = gated;
     const { containers } = this.#session;
     const source = containers.find(({ container }) => container.addresses.includes(peer));

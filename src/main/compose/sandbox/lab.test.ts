@@ -36,7 +36,7 @@ async function rowsAfter(onRead: (reads: number, write: () => () => void) => voi
     values: new Values(),
     setting: { stores: ['db'], keyStores: [] },
     late: { polls: new Map() },
-    services: { awaitRunning: async () => undefined },
+    services: { exits: [], awaitRunning: async () => undefined },
     stores: { restore: async () => undefined, changes },
     writes: { stateOf: () => 0, begin: async () => null, hiddenStoreOf: () => undefined },
   } as unknown as Bench;

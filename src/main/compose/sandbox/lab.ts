@@ -42,7 +42,6 @@ const HOLD_MS_MAX = 6_000;
 const IN_STEP_MS = 100;
 
 export async function runExperiment(bench: Bench, plan: ExperimentPlan, timing: Timing): Promise<Experiment> {
-  await bench.services.awaitRunning();
   await restore(bench, bench.writes.stateOf(plan.write));
   const prepared = await prepare(bench, plan);
   const hasReads = comparesReads(plan) || bench.writes.hiddenStoreOf(plan.write) !== undefined;
@@ -85,6 +84,7 @@ class Trial {
   #inFlight = 0;
   #isInForce: boolean;
   #hasFailed = false;
+  #hasCrashed = false;
   #writtenMs = 0;
   /** The calls of the reads that show the outcome are no part of it. */
   #isObserving = false;
@@ -112,7 +112,8 @@ class Trial {
     if (action.type === 'cut-always') return this.#cutAgain(call);
     if (this.#hold.later > 0) return this.#areBothHeld ? this.#hold.verdict : 'pass';
     if (action.type === 'lag' || action.type === 'read-around') return ((this.#isInForce = true), 'pass');
-    const { type } = action;
+    const { type, holdsResponse } = action;
+    if (holdsResponse) seen.deliver();
     if (type === 'cut-before' || type === 'kill') call.isUnserved = true;
     if (type !== 'cut-before' && type !== 'cut-after') return this.#hold.verdict;
     this.#isInForce = true;
@@ -153,6 +154,7 @@ class Trial {
     else
       for (const [index, write] of sent.entries()) {
         if (index > 0) await untilQuiet(this.#bench, this.#timing.jobsMs, this.#quietMsAfter(sent.slice(0, index)));
+        if (index > 0) await this.#revive();
         const response = this.#send(write);
         if (index === 0 && action?.type === 'kill') await this.#kill(response);
         if (action?.type === 'delay' || action?.type === 'replicas') await this.#delay(response);
@@ -192,10 +194,12 @@ class Trial {
     return response;
   }
 
-  /** A service that the fault has crashed refuses every request, whatever was left. */
-  async #retry(): Promise<Response> {
-    await this.#bench.services.awaitRunning();
-    return this.#send(this.#plan.write);
+  /** A service that the fault has crashed would refuse every request and leave every job, whatever is stored. */
+  async #revive(): Promise<void> {
+    const { services } = this.#bench;
+    const exits = services.exits.length;
+    if (this.#plan.action || this.#hasFailed) await services.awaitRunning();
+    this.#hasCrashed ||= services.exits.length > exits;
   }
 
   /** A write that fails leaves nothing by which a read could be stale. */
@@ -319,8 +323,6 @@ class Trial {
     const { reads } = this.#before;
     if (reads === null) return null;
     this.#isObserving = true;
-    // A cache outlives a service that the fault has crashed.
-    await this.#bench.services.awaitRunning();
     const after = await this.#bench.writes.read(this.#plan.write);
     await untilQuiet(this.#bench, 0);
     this.#isObserving = false;
@@ -336,6 +338,7 @@ class Trial {
     let dueMs = Infinity;
     for (;;) {
       await untilQuiet(this.#bench, 0, this.#quietMsAfter(this.#plan.sent));
+      await this.#revive();
       const shown = await this.#shown();
       const count = this.#seen.length;
       await gates.untilWritten(setting.stores);
@@ -352,6 +355,7 @@ class Trial {
         isInForce: this.#isInForce && this.#plan.sent.every((write) => writes.isPrepared(write)),
         calls: this.#callsSince(0).filter((call) => this.#isRecorded(call)),
         changes,
+        ...(this.#hasCrashed && { hasCrashed: true }),
         ...(shown && { shown }),
         ...(this.#interim && { interim: values.encode(this.#interim, { prepared }) }),
         lateMs: Math.max(0, this.#writtenMs - respondedMs),
@@ -365,7 +369,7 @@ class Trial {
       if (leftMs <= 0 && (missed.length === 0 || overdueMs >= BUSY_MS)) return draft;
       const isRefused = this.#plan.action?.isRetried && !responses[1]?.isAcknowledged;
       await delay(Math.max(POLL_MS, Math.min(leftMs, isRefused ? RETRY_MS : READ_MS)), undefined, { signal });
-      if (isRefused && leftMs > 0) responses = responses.with(1, await this.#retry());
+      if (isRefused && leftMs > 0) responses = responses.with(1, await this.#send(this.#plan.write));
     }
   }
 }

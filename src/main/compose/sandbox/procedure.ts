@@ -5,6 +5,7 @@ import { followUpHoldsOf, staleEditsOf } from '#core/compose/resilience/experime
 import { mayFollow, type TimedCall } from '#core/compose/resilience/experiments/late-jobs.ts';
 import { mayLockOut } from '#core/compose/resilience/experiments/left-locks.ts';
 import { pairsOf, unpreparedPairsOf } from '#core/compose/resilience/experiments/pairs.ts';
+import { endsProcess } from '#core/compose/resilience/experiments/patience.ts';
 import {
   cacheCutsOf,
   cacheHoldsOf,
@@ -154,8 +155,8 @@ export class Procedure {
     for (const action of actions) {
       const last = await this.#survives({ write, sent, action });
       if (last === undefined) continue;
-      // A kill also ends a session in memory, without which the retry is refused in any case.
-      const losesSteps = action.type === 'kill' && bench.writes.freshCopyOf(write)?.steps.length;
+      // An exit also ends a session in memory, without which the retry is refused in any case.
+      const losesSteps = endsProcess(last) && bench.writes.freshCopyOf(write)?.steps.length;
       const [inTurn] = experiments.like({ write, sent: [write, write] });
       if (!losesSteps && mayLockOut(experiments.normalOf(write), inTurn, last))
         await this.#tester.test({ write, sent: [write, write], action: { ...action, isRetried: true } });

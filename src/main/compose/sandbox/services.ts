@@ -6,6 +6,8 @@ import type { ProjectSession } from '../project/project-session.ts';
 import type { Gates } from './gates.ts';
 
 const POLL_MS = 50;
+/** A file watcher such as nodemon outlives the server that has crashed, and does not start it again. */
+const RESPAWN_MS = 10_000;
 const START_TIMEOUT_MS = 120_000;
 
 export class Services {
@@ -54,13 +56,16 @@ export class Services {
   /** Starts what has exited, and waits until it listens again. Throws `project-unwell`. */
   async awaitRunning(): Promise<void> {
     const { session, gates, client, signal } = this.#context;
-    const deadlineMs = Date.now() + START_TIMEOUT_MS;
+    const startMs = Date.now();
     for (; ; await delay(POLL_MS, undefined, { signal })) {
-      const pending = [...this.#known].filter(([node, { listens }]) => !this.#isReady(node, listens));
-      if (pending.length === 0) break;
-      const nodes = pending.map(([node]) => node);
-      if (Date.now() > deadlineMs)
+      const pending = [...this.#known].map(async ([node, { listens }]) =>
+        (await this.#isReady(node, listens)) ? [] : node,
+      );
+      const nodes = (await Promise.all(pending)).flat();
+      if (nodes.length === 0) break;
+      if (Date.now() - startMs > START_TIMEOUT_MS)
         throw new OrreryError('project-unwell', { reason: `${nodes.join(', ')} did not start` });
+      for (const node of Date.now() - startMs > RESPAWN_MS ? nodes : []) await this.#endIdleContainer(node);
       const exited = nodes.filter((node) => session.find(node)?.state === 'exited');
       if (exited.length > 0) await client.call('nodes.respawn', { nodes: exited });
     }
@@ -73,10 +78,21 @@ export class Services {
     await gates.refresh();
   }
 
-  #isReady(node: string, listens: boolean): boolean {
+  /** Kills a container whose server has exited without it. One that has been restarted may only be slow. */
+  async #endIdleContainer(node: string): Promise<void> {
+    const { state, startedAtMs } = this.#context.session.find(node) ?? {};
+    if (state !== 'running' || startedAtMs !== this.#known.get(node)?.startedAtMs || this.#killed.has(node)) return;
+    await this.kill(node);
+    this.#killed.delete(node);
+  }
+
+  /** Docker reports an exit only after the time of dozens of experiments, so the tap is asked. */
+  async #isReady(node: string, listens: boolean): Promise<boolean> {
     const { session } = this.#context;
     if (this.#stopped.includes(node)) return true;
     if (session.find(node)?.state !== 'running') return false;
-    return !listens || Boolean(session.taps.listeningPorts(node)?.length);
+    if (!listens) return true;
+    const asked = session.taps.tapOf(node)?.then((tap) => tap.isListening());
+    return asked?.catch(() => false) ?? Boolean(session.taps.listeningPorts(node)?.length);
   }
 }

@@ -5,6 +5,7 @@ import type { Experiments, Recorded } from '#core/compose/resilience/experiments
 import { isWrite, type NormalOutcome } from '#core/compose/resilience/experiments/normal-outcome.ts';
 import {
   areComplete,
+  endsProcess,
   jobsEndMs,
   jobsMs,
   patienceMs,
@@ -102,7 +103,16 @@ export class Tester {
   async refer(plan: ExperimentPlan, minWaitMs = 0): Promise<Recorded> {
     const waitMs = Math.max(minWaitMs, this.#jobsMs(plan));
     const normalOf = (write: number): NormalOutcome => this.#context.experiments.normalOf(write);
-    return this.keep(await this.attempt(plan, (draft) => Math.max(waitMs, referenceMs(normalOf, draft)), waitMs));
+    return this.#perform(plan, (draft) => Math.max(waitMs, referenceMs(normalOf, draft)), waitMs);
+  }
+
+  /** Records the experiment. If it has crashed a service, the next one must not take that for a refusal. */
+  async #perform(plan: ExperimentPlan, patience: (draft: Experiment) => number, waitsMs: number): Promise<Recorded> {
+    const { bench, experiments } = this.#context;
+    const exits = bench.services.exits.length;
+    const experiment = this.keep(await this.attempt(plan, patience, waitsMs));
+    if (bench.services.exits.length > exits) await this.#recover(experiments.parentOf(plan.write));
+    return experiment;
   }
 
   /** Like `refer`, unless that outcome is known. */
@@ -181,7 +191,7 @@ export class Tester {
       const isKnown = causes.every((cause) =>
         this.#confirmed.some((one) => isSameCause(cause, one.cause, one.write === write)),
       );
-      if (wasWrong && judgement.kind === null && plan.action?.type !== 'kill')
+      if (wasWrong && judgement.kind === null && !endsProcess(draft))
         this.#slowestRecoveryMs = Math.max(this.#slowestRecoveryMs, draft.waitedMs);
       wasWrong = judgement.kind !== null;
       const hasWaited =
@@ -195,7 +205,7 @@ export class Tester {
       lastMs = draft.isInForce ? patienceMs(normal, draft, judgement, circumstances) : 0;
       return Math.max(lastMs, isRace(plan) ? this.#jobsMs(plan) : 0);
     };
-    const experiment = this.keep(await this.attempt(plan, patience, this.#jobsMs(plan)));
+    const experiment = await this.#perform(plan, patience, this.#jobsMs(plan));
     if (lastMs > jobsEndMs(normal, experiment)) this.#timedOut.add(tracesOf(experiment));
     return experiment;
   }

@@ -46,6 +46,8 @@ export interface Tap {
   heal(id: string): Promise<void>;
   /** Tests whether the kernel supports network faults. Resolves to null if it does, and otherwise to the reason. */
   probe(): Promise<string | null>;
+  /** Whether the container accepts TCP connections now. A report may be a second old. */
+  isListening(): Promise<boolean>;
   /** Counts the fault rules that are actually installed in the kernel. */
   countRules(): Promise<TapRuleCounts>;
   /** Turns logging of individual requests on or off. */
@@ -144,6 +146,10 @@ class AttachedTap implements Tap {
 
   async probe(): Promise<string | null> {
     return (await this.#send({ type: 'probe' })).refusal;
+  }
+
+  async isListening(): Promise<boolean> {
+    return (await this.#send({ type: 'check-listening' })).refusal === null;
   }
 
   async countRules(): Promise<TapRuleCounts> {

@@ -93,15 +93,18 @@ const mayHaveStoredJob = (normal: NormalOutcome, { changes }: Experiment): boole
 const hasQueuedJob = ({ jobTables }: NormalOutcome, { changes }: Experiment): boolean =>
   changes.some((change) => change.op === 'insert' && jobTables.has(placeOf(change)));
 
+export const endsProcess = ({ action, hasCrashed }: Experiment): boolean => hasCrashed ?? action?.type === 'kill';
+
 /** Equal for two experiments that have left their work in the same places and states, so that it will go on alike. */
-export function tracesOf({ write, responses, changes, action }: Experiment): string {
+export function tracesOf(experiment: Experiment): string {
+  const { write, responses, changes, action } = experiment;
   if (action?.isRetried) return `${write} retried ${changes.some(holdsTime)}`;
   const places = changes.map(({ op, store, table, cells }) => [
     [op, store, table],
     Object.values(cells).flatMap(({ isLabel, to }) => (isLabel ? to : [])),
   ]);
   // A kill has a wait of its own. What a broker holds shows in no store, so the caller has to be the same.
-  const fault = [action?.type === 'kill', action?.point.from];
+  const fault = [endsProcess(experiment), action?.point.from];
   return [
     write,
     fault,
@@ -117,7 +120,7 @@ export function patienceMs(
   { arrivalMs, hasWaited, isKnown, slowestRecoveryMs }: Circumstances,
 ): number {
   const usualMs = jobsMs(normal);
-  const isKill = experiment.action?.type === 'kill';
+  const isKill = endsProcess(experiment);
   const longMs = arrivalMs ?? ARRIVAL_MS;
   const settledMs = Math.max(SETTLE_MS, jobsEndMs(normal, experiment));
   const briefMs = Math.max(settledMs, Math.min(SUSPICION_MS, 1.5 * slowestRecoveryMs));

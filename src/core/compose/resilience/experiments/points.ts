@@ -251,15 +251,23 @@ export function cacheCutsOf(normal: NormalOutcome): Action[] {
   return commit ? [{ ...at(normal, 'cut-before', commit.last), hasReads: true }] : [];
 }
 
-/** Where a request that has committed an update, and so released its lock, may copy the row to a cache or an index. */
+/**
+ * Where a request that has committed an update, and so released its lock, may copy the row to a cache or an index. Requests often
+ * share one connection to that, on which none can overtake another, so the response to the commit is held first.
+ */
 export function cacheHoldsOf(normal: NormalOutcome): Action[] {
   const units = unitsOf(normal).filter(({ last }) => !last.isJob);
-  const commit = units.findIndex((unit) => !mayBeCache(normal, unit) && matters(normal, unit));
+  const isCommit = (unit: Unit): boolean => !mayBeCache(normal, unit) && matters(normal, unit);
+  const commit = units.findIndex(isCommit);
   if (commit < 0 || !normal.effect.some(({ op }) => op === 'update')) return [];
-  return units
+  const copies = units
     .slice(commit)
-    .filter((unit) => mayBeCache(normal, unit) && unit.calls.some(overwrites) && isTried(unit.last))
-    .map(({ last }) => at(normal, 'write-during', last));
+    .filter((unit) => mayBeCache(normal, unit) && unit.calls.some(overwrites) && isTried(unit.last));
+  const [first] = copies;
+  const committed = first && units.slice(0, units.indexOf(first)).findLast(isCommit);
+  if (!committed) return [];
+  const holdAt = ({ last }: Unit): Action => at(normal, 'write-during', last);
+  return [{ ...holdAt(committed), holdsResponse: true }, ...copies.map(holdAt)];
 }
 
 /** Whether the smoke test's reads, and not the rows, are its outcome. */

@@ -15,7 +15,7 @@ const learned = (calls = [update, set]) =>
   new Notes([{ request: 'POST /likes', appended: [] }]).learn(0, { rows: outcome(1, 1).rows, calls });
 
 test.each([
-  ['after the commit', [update, set], ['SETEX']],
+  ['after the commit', [update, set], ['UPDATE posts', 'SETEX']],
   ['under the lock of its row', [call('BEGIN'), update, set, call('COMMIT')], []],
   ['that only clears', [update, cache('DEL')], []],
 ])('whether a call to a cache %s is held', (_, calls, held) => {

@@ -331,9 +331,9 @@ const coverage: Texts = {
     '{service} no funcionaba tras un experimento y se reinició',
   ],
   'resilience.write.exited': [
-    '{service} exited by itself during an experiment',
-    '{service} s’est arrêté de lui-même pendant une expérience',
-    '{service} terminó por sí solo durante un experimento',
+    '{service} exited by itself during an experiment. The verdicts on writes assume that it is restarted',
+    '{service} s’est arrêté de lui-même pendant une expérience. Les verdicts sur les écritures supposent qu’il est redémarré',
+    '{service} terminó por sí solo durante un experimento. Los veredictos sobre las escrituras suponen que se reinicia',
   ],
   'resilience.write.no-outages': [
     '{faults} did not run: {reason}',

@@ -8,7 +8,7 @@ import { placeOf } from './encode.ts';
 import { planKey, type Experiments, type Recorded } from './experiments.ts';
 import { isSurplus } from './judge.ts';
 import { isWrite, type NormalOutcome } from './normal-outcome.ts';
-import { isRace, meetsOutcome } from './points.ts';
+import { comparesReads, isRace, meetsOutcome } from './points.ts';
 import { remedyOf } from './remedy.ts';
 import { readsShowing } from './stale-reads.ts';
 import {
@@ -184,7 +184,8 @@ const commandOf = ({ command, to }: Point): string => command ?? `a call to ${to
 function whenOf({ action, sent }: Experiment): ResilienceMessage {
   if (action === undefined) return message(`resilience.write.when.${sent.length > 1 ? 'again' : 'late'}`);
   const { from, previous } = action.point;
-  return message(`resilience.write.when.${action.isAtOnce ? 'at-once' : action.type}`, {
+  const variant = (action.isAtOnce && 'at-once') ?? (action.holdsResponse && 'late-response') ?? action.type;
+  return message(`resilience.write.when.${variant}`, {
     edge: edgeText(action.point),
     service: from,
     command: commandOf(action.point),
@@ -248,6 +249,7 @@ function weaknessOf(experiments: Experiments, experiment: Recorded, cause: Cause
     edge: { from, to, port },
     differences: (shown ?? differences).slice(0, DIFFERENCES_MAX),
     runMs,
-    log: logged.map((line) => logLineOf(line, runMs, startMs)),
+    // Some of the reads ask for records that do not exist yet, and log errors of their own.
+    log: comparesReads(experiment) ? [] : logged.map((line) => logLineOf(line, runMs, startMs)),
   };
 }

@@ -109,6 +109,8 @@ const plan = z.object({
       isRetried: flag,
       /** For a cut: the smoke test's reads run before and after the write. */
       hasReads: flag,
+      /** For `write-during`: the call is the commit, and only its response waits. */
+      holdsResponse: flag,
       /** For `stale-edit`: where the job waits until the later write has read its record. */
       job: point.exactOptional(),
     })
@@ -123,6 +125,8 @@ const experiment = plan.extend({
   responses: z.array(z.object({ status: number.nullable(), isAcknowledged: z.boolean(), isUnusual: flag })),
   /** Whether every write was sent, and the action took place. For `hold`, the second write must have made a call meanwhile. */
   isInForce: z.boolean(),
+  /** A service has exited by itself, and has been started again. */
+  hasCrashed: flag,
   calls: z.array(call),
   changes: z.array(change),
   /** The changes just before the held job, or the held follow-up, was released. */

@@ -28,6 +28,11 @@ export const cacheTexts: Record<ResilienceMessage['text'], Text> = {
     'la seconde s’exécute pendant que {edge} attend avant {command}{previous, select, none {} other {, après {previous}}}',
     'la segunda se ejecuta mientras {edge} espera antes de {command}{previous, select, none {} other {, tras {previous}}}',
   ],
+  'resilience.write.when.late-response': [
+    'the second runs while {edge} waits for the response to {command}',
+    'la seconde s’exécute pendant que {edge} attend la réponse à {command}',
+    'la segunda se ejecuta mientras {edge} espera la respuesta a {command}',
+  ],
   'resilience.write.fix.write-during': [
     'The two writes reach the cache or index in another order than the database. Delete the entry instead of setting it, or set it only if its version is newer.',
     'Les deux écritures atteignent le cache ou l’index dans un autre ordre que la base. Supprimez l’entrée au lieu de l’écrire, ou ne l’écrivez que si sa version est plus récente.',

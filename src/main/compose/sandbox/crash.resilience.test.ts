@@ -1,0 +1,18 @@
+import { expect, test, vi } from 'vitest';
+import { RUN_LIMIT_MS } from '../resilience/weak-project.testing.ts';
+import { checksIn, openMarket } from './market.testing.ts';
+
+test(
+  'a service that exits at each cut hides no defect, and loses no job that is still queued',
+  { tags: ['slow', 'postgres'], timeout: RUN_LIMIT_MS },
+  async () => {
+    const market = openMarket();
+    const cut = (write: string) => market.test('--faults', 'cut', '--write', write);
+    vi.stubEnv('ON_LOSS', 'exit');
+    expect(checksIn(await cut('POST /webhook'), 'weak')).toEqual(['POST /webhook cut']);
+    vi.stubEnv('FIXED', '1');
+    const report = await cut('POST /invoices');
+    expect(checksIn(report, 'fine')).toEqual(['POST /invoices cut']);
+    expect(JSON.stringify(report.notes)).toContain('worker exited by itself');
+  },
+);

@@ -1,0 +1,35 @@
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { Services } from './services.ts';
+
+type Container = { state: string; startedAtMs: number; listens: boolean };
+
+/** Crashes the server, while Docker and the tap's last report still show it. `onCheck` runs whenever the tap is asked. */
+async function afterCrash(onCheck: (container: Container, checks: number) => unknown) {
+  let [nowMs, checks] = [0, 0];
+  const clock = vi.spyOn(Date, 'now').mockImplementation(() => nowMs);
+  onTestFinished(() => clock.mockRestore());
+  const container = { service: 'api', state: 'running', startedAtMs: 1, listens: false };
+  const isListening = async () => ((nowMs += 4_000), onCheck(container, (checks += 1)), container.listens);
+  const taps = { listeningPorts: () => [8000], tapOf: async () => ({ isListening }) };
+  const refresh = async () => undefined;
+  const session = { containers: [{ node: 'api', container }], taps, find: () => container, refresh };
+  const calls: string[] = [];
+  const call = async (method: string) => {
+    calls.push(method);
+    Object.assign(
+      container,
+      method === 'nodes.kill' ? { state: 'exited' } : { state: 'running', startedAtMs: 2, listens: true },
+    );
+  };
+  const services = new Services({ session, gates: { refresh }, client: { call } } as never);
+  await services.awaitRunning();
+  return { calls, exits: services.exits.length, listens: container.listens };
+}
+
+test.each<[string, Parameters<typeof afterCrash>[0], string[]]>([
+  ['Docker reports late', (one, checks) => checks === 2 && (one.state = 'exited'), ['nodes.respawn']],
+  ['leaves its file watcher running', () => undefined, ['nodes.kill', 'nodes.respawn']],
+  ['a slow restart follows', (one, checks) => Object.assign(one, { startedAtMs: 2, listens: checks > 5 }), []],
+])('waits for a server after a crash that %s', async (_, onCheck, calls) => {
+  expect(await afterCrash(onCheck)).toEqual({ calls, exits: 1, listens: true });
+});
