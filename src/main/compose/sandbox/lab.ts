@@ -3,7 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { GateVerdict } from '#protocol/call-gate.ts';
 import type { RowChange } from '#protocol/store-changes.ts';
 import { callKey, isWrite } from '#core/compose/resilience/experiments/normal-outcome.ts';
-import { comparesReads, isFollowUp, isRace } from '#core/compose/resilience/experiments/points.ts';
+import { comparesReads, isFollowUp, isInterruption, isRace } from '#core/compose/resilience/experiments/points.ts';
 import { asChangesOf, shownChanges, type Read } from '#core/compose/resilience/experiments/stale-reads.ts';
 import type {
   Change,
@@ -15,6 +15,7 @@ import { credentialsIn } from '#core/compose/workload/response-values.ts';
 import { BUSY_MS, IDLE_MS, POLL_MS, QUIET_MS, restore, untilQuiet, type Bench } from './bench.ts';
 import type { SeenCall } from './gates.ts';
 import { Hold } from './hold.ts';
+import { redeliver } from './redelivery.ts';
 
 type Response = Experiment['responses'][number];
 export type Timing = {
@@ -154,8 +155,7 @@ class Trial {
     else
       for (const [index, write] of sent.entries()) {
         if (index > 0) await untilQuiet(this.#bench, this.#timing.jobsMs, this.#quietMsAfter(sent.slice(0, index)));
-        if (index > 0) await this.#revive();
-        const response = this.#send(write);
+        const response = index > 0 && isInterruption(this.#plan) ? this.#sendAgain(write) : this.#send(write);
         if (index === 0 && action?.type === 'kill') await this.#kill(response);
         if (action?.type === 'delay' || action?.type === 'replicas') await this.#delay(response);
         responses.push(await response);
@@ -191,6 +191,16 @@ class Trial {
     this.#respondedMs.push(Date.now());
     this.#issued.push(...credentialsIn(headers));
     this.#hasFailed ||= !response.isAcknowledged;
+    return response;
+  }
+
+  async #sendAgain(write: number): Promise<Response> {
+    const { setting, gates, signal } = this.#bench;
+    const isToStore = ({ call }: SeenCall): boolean =>
+      setting.stores.includes(call.to) && !call.isJob && !gates.background.has(callKey(call));
+    const send = (): Promise<Response> => this.#revive().then(() => this.#send(write));
+    const { response, isServed } = await redeliver(send, () => this.#seen.filter(isToStore).length, signal);
+    this.#isInForce &&= isServed;
     return response;
   }
 

@@ -63,6 +63,7 @@ export class Procedure {
       if (!experiments.hasIdentity(write)) await this.#learnCounters(write);
       await this.#check(write, 'cut', () => this.#cut(write));
       await this.#check(write, 'twice', () => this.#sendTwice(write));
+      await this.#tester.settle();
     };
     await this.#forEach(begin);
     const search = new LateJobSearch(this.#context, this.#tester);

@@ -12,7 +12,7 @@ import {
   referenceMs,
   tracesOf,
 } from '#core/compose/resilience/experiments/patience.ts';
-import { isFollowUp, isRace } from '#core/compose/resilience/experiments/points.ts';
+import { isFollowUp, isInterruption, isRace } from '#core/compose/resilience/experiments/points.ts';
 import { lagMsOf } from '#core/compose/resilience/experiments/replicas.ts';
 import { checkOf, isConfirmed } from '#core/compose/resilience/experiments/write-results.ts';
 import { isSameCause, isSameSighting, type Cause } from '#core/compose/resilience/experiments/write-row.ts';
@@ -46,6 +46,8 @@ export class Tester {
   readonly #timedOut = new Set<string>();
   /** The write whose steps may have left something in memory, because it failed after them. */
   #unfinished: number | null = null;
+  /** The write that has not succeeded since its last cut or kill. Its service may still be waiting to reconnect. */
+  #interrupted: number | null = null;
   #slowestRecoveryMs = 0;
 
   constructor(context: Context) {
@@ -79,7 +81,16 @@ export class Tester {
       ({ isAcknowledged }, index) => isAcknowledged && plan.sent[index] === plan.write,
     );
     this.#unfinished = !isUsedUp && bench.writes.freshCopyOf(write)?.sharesSession ? write : null;
+    if (isInterruption(plan)) this.#interrupted = write;
+    else if (experiment.responses[0]?.isAcknowledged && this.#interrupted === write) this.#interrupted = null;
     return experiment;
+  }
+
+  /** Waits until the application has recovered from the last fault. */
+  async settle(): Promise<void> {
+    const write = this.#interrupted;
+    this.#interrupted = null;
+    if (write !== null) await this.#recover(write);
   }
 
   keep(experiment: Experiment): Recorded {
@@ -106,11 +117,16 @@ export class Tester {
     return this.#perform(plan, (draft) => Math.max(waitMs, referenceMs(normalOf, draft)), waitMs);
   }
 
-  /** Records the experiment. If it has crashed a service, the next one must not take that for a refusal. */
+  /** Records the experiment. What an earlier fault or a crash has left must not be taken for a refusal. */
   async #perform(plan: ExperimentPlan, patience: (draft: Experiment) => number, waitsMs: number): Promise<Recorded> {
     const { bench, experiments } = this.#context;
     const exits = bench.services.exits.length;
-    const experiment = this.keep(await this.attempt(plan, patience, waitsMs));
+    let attempt = await this.attempt(plan, patience, waitsMs);
+    if (this.#interrupted !== null && !isInterruption(plan) && !attempt.responses[0]?.isAcknowledged) {
+      await this.settle();
+      attempt = await this.attempt(plan, patience, waitsMs);
+    }
+    const experiment = this.keep(attempt);
     if (bench.services.exits.length > exits) await this.#recover(experiments.parentOf(plan.write));
     return experiment;
   }

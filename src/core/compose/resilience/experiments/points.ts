@@ -72,6 +72,9 @@ export function cutsOf(normal: NormalOutcome): Action[] {
   });
 }
 
+export const isInterruption = ({ action }: Pick<ExperimentPlan, 'action'>): boolean =>
+  action !== undefined && (action.type === 'kill' || action.type.startsWith('cut'));
+
 /** Whether a later write is sent while the job of the first is running. */
 export const isFollowUp = ({ action }: Pick<ExperimentPlan, 'action'>): boolean =>
   action?.type === 'follow-up' || action?.type === 'stale-edit';

@@ -16,3 +16,16 @@ test(
     expect(JSON.stringify(report.notes)).toContain('worker exited by itself');
   },
 );
+
+test(
+  'a service that is unavailable after each cut has all of its writes tested',
+  { tags: ['slow', 'postgres'], timeout: RUN_LIMIT_MS },
+  async () => {
+    const market = openMarket();
+    vi.stubEnv('ON_LOSS', 'pause');
+    const writes = ['members', 'transfers', 'webhook'].flatMap((path) => ['--write', `POST /${path}`]);
+    const report = await market.test('--faults', 'cut', ...writes);
+    expect(checksIn(report, 'weak')).toEqual(['POST /transfers cut', 'POST /webhook cut']);
+    expect(checksIn(report, 'fine')).toEqual(['POST /members cut']);
+  },
+);
