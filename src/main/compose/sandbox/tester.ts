@@ -14,7 +14,7 @@ import {
 } from '#core/compose/resilience/experiments/patience.ts';
 import { isFollowUp, isInterruption, isRace } from '#core/compose/resilience/experiments/points.ts';
 import { lagMsOf } from '#core/compose/resilience/experiments/replicas.ts';
-import { checkOf, isConfirmed } from '#core/compose/resilience/experiments/write-results.ts';
+import { checkOf, isConfirmed, repeatsCut } from '#core/compose/resilience/experiments/write-results.ts';
 import { isSameCause, isSameSighting, type Cause } from '#core/compose/resilience/experiments/write-row.ts';
 import { message } from '#core/compose/resilience/message.ts';
 import type { RecordedEvent } from '#core/compose/resilience/recording/events.ts';
@@ -173,7 +173,8 @@ export class Tester {
     await this.#repeatReferences(plan);
     if (experiments.causesOf(suspect).length === 0) return false;
     // A surplus ends the wait early, so it says nothing about how late the jobs may be.
-    await this.#runInForce(plan, experiments.judge(suspect).kind !== 'repeated-write');
+    if (!repeatsCut(experiments, suspect))
+      await this.#runInForce(plan, experiments.judge(suspect).kind !== 'repeated-write');
     await this.#run({ write, sent: [write] }, true);
     if (isConfirmed(experiments, suspect))
       this.#confirmed.push(...experiments.causesOf(suspect).map((cause) => ({ write, check, cause })));

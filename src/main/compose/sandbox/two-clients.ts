@@ -4,10 +4,10 @@ import type { Step } from '#core/compose/workload/write-steps.ts';
 import { placeOf } from '#core/compose/resilience/experiments/encode.ts';
 import type { NormalOutcome } from '#core/compose/resilience/experiments/normal-outcome.ts';
 import { ITEMS_MAX, limitsOf } from '#core/compose/resilience/experiments/limits.ts';
-import { jobsMs } from '#core/compose/resilience/experiments/patience.ts';
+import { endsWithResponse, jobsMs } from '#core/compose/resilience/experiments/patience.ts';
 import { hasJobs } from '#core/compose/resilience/experiments/points.ts';
 import type { ProjectRequest } from '../resilience/project-request.ts';
-import { restore, untilQuiet } from './bench.ts';
+import { IDLE_MS, QUIET_MS, restore, untilQuiet } from './bench.ts';
 import { ownCartsOf, siblingsOf, type FreshCopy } from './fresh-copies.ts';
 import { otherUsersOf, type OtherUser } from './other-users.ts';
 import type { Context } from './tester.ts';
@@ -166,7 +166,7 @@ async function lastItemOf(
     const [state, request] = [await stores.save(), await client.prepare()];
     isLast = !request;
     if (!request || states.length === left || !(await writes.send(write, { request })).response.isAcknowledged) break;
-    await untilQuiet(bench, 0);
+    await untilQuiet(bench, 0, endsWithResponse(normal) ? IDLE_MS : QUIET_MS);
     if (!hasJobs(normal) && (await changedPlaces()) === 0) break;
     states.push(state);
   }

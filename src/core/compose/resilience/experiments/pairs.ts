@@ -44,10 +44,11 @@ export function pairsOf(
 export function unpreparedPairsOf(experiments: Experiments): { request: string; other: string }[] {
   const pairOf = ({ write, sent }: Recorded): number[] => [...new Set([write, ...sent])].toSorted((a, b) => a - b);
   const nameOf = (write: number): string => experiments.setting.writes[experiments.parentOf(write)]?.request ?? '';
-  return [...Map.groupBy(experiments.all, (one) => String(pairOf(one))).values()].flatMap((tried) => {
+  const pairs = [...Map.groupBy(experiments.all, (one) => String(pairOf(one))).values()].flatMap((tried) => {
     const unprepared = tried.find(({ action, isInForce }) => action === undefined && !isInForce);
     if (unprepared === undefined || tried.some(isRace)) return [];
     const [first = 0, second = first] = pairOf(unprepared);
     return experiments.untested.has(first) ? [] : { request: nameOf(first), other: nameOf(second) };
   });
+  return [...new Map(pairs.map((pair) => [JSON.stringify(pair), pair])).values()];
 }

@@ -48,7 +48,7 @@ function includesAll(calls: readonly ExperimentCall[], awaited: readonly Experim
   return [...Map.groupBy(awaited, callKey)].every(([key, { length }]) => (made.get(key)?.length ?? 0) >= length);
 }
 
-const endsWithResponse = (normal: NormalOutcome): boolean =>
+export const endsWithResponse = (normal: NormalOutcome): boolean =>
   normal.repeats.length > 1 && !hasJobs(normal) && normal.repeats.every(({ lateMs }) => lateMs === 0);
 
 /** Whether these writes are known to end with their responses, and have made each of their usual write calls. */

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { message } from '../message.ts';
 import { writeFindingsOf } from '../result/write-findings.ts';
 import { at, call, inserted, Notes } from './experiments.testing.ts';
-import { writeRowsOf } from './write-results.ts';
+import { isConfirmed, writeRowsOf } from './write-results.ts';
 
 const [order, item] = [inserted('orders', { id: 1 }), inserted('items', { id: 1 })];
 const whole = { rows: [order, item], calls: [call('INSERT orders'), call('INSERT items')] };
@@ -31,4 +31,18 @@ test.each<[string, (notes: Notes) => void, number]>([
   retest(notes);
   const rows = writeRowsOf(notes.experiments, 0);
   expect([rows[0]?.cells[0]?.weaknesses.length, writeFindingsOf(rows).length]).toEqual([count, count]);
+});
+
+test.each([
+  ['the same damage', [order], [[order]], true],
+  ['the same damage, if its own repeat is right', [order], [[order], []], false],
+  ['other damage', [item], [[order]], false],
+  ['no damage', [], [[order]], false],
+])('whether a kill is confirmed by cuts that leave %s', (_, afterCut, afterKills, expected) => {
+  const notes = new Notes([{ request: 'POST /orders', appended: [] }]);
+  cut(notes, afterCut);
+  const plan = { write: 0, sent: [0], action: at('kill', call('INSERT items')) };
+  const kills = afterKills.map((rows) => notes.run(plan, { rows, statuses: [502] }));
+  notes.run({ write: 0, sent: [0] }, whole);
+  expect(kills.some((kill) => isConfirmed(notes.experiments, kill))).toBe(expected);
 });

@@ -13,6 +13,7 @@ import { remedyOf } from './remedy.ts';
 import { readsShowing } from './stale-reads.ts';
 import {
   familyOf,
+  isSameCause,
   isSameSighting,
   type Cause,
   type WriteCell,
@@ -66,6 +67,16 @@ export function writeRowsOf(experiments: Experiments, runMs: number): WriteRow[]
   });
 }
 
+/** A restart takes seconds, so a kill is not repeated if confirmed cuts of its write have left the same damage. */
+export function repeatsCut(experiments: Experiments, experiment: Recorded): boolean {
+  if (experiment.action?.type !== 'kill' || experiments.like(experiment).length > 1) return false;
+  const known = experiments
+    .from(experiment.write)
+    .filter((one) => experiments.faultOf(one) === 'cut' && isConfirmed(experiments, one))
+    .flatMap((one) => experiments.causesOf(one));
+  return experiments.causesOf(experiment).every((cause) => known.some((one) => isSameCause(cause, one, false)));
+}
+
 /** A wrong outcome counts if one of its kind came again, and a run without the fault after it was normal. */
 export function isConfirmed(experiments: Experiments, experiment: Recorded): boolean {
   const write = experiments.parentOf(experiment.write);
@@ -75,7 +86,7 @@ export function isConfirmed(experiments: Experiments, experiment: Recorded): boo
     .filter((one) => experiments.causesOf(one).some((cause) => familyOf(cause) === family));
   const control = experiments.like({ write, sent: [write] }).find(({ startMs }) => startMs > experiment.startMs);
   return (
-    wrong.length > 1 &&
+    wrong.length > (repeatsCut(experiments, experiment) ? 0 : 1) &&
     control !== undefined &&
     control.responses.every(({ isAcknowledged }) => isAcknowledged) &&
     experiments.judge(control).kind === null
