@@ -8,6 +8,7 @@ import type { ProjectSession } from '../project/project-session.ts';
 import type { Tap } from '../tap/tap.ts';
 import { withDelay, type Link } from './delays.ts';
 import { OpenTransactions } from './open-transactions.ts';
+import type { Poolers } from './poolers.ts';
 import type { Replication } from './replication.ts';
 
 export type SeenCall = {
@@ -46,6 +47,7 @@ export class Gates {
   readonly jobs = new Map<string, ExperimentCall>();
   readonly replication: Replication;
   readonly #session: ProjectSession;
+  readonly #poolers: Poolers;
   readonly #gated = new Map<string, Tap>();
   readonly #open = new Map<string, Open>();
   readonly #connections = new Map<string, number>();
@@ -56,8 +58,8 @@ export class Gates {
   readonly #issuing = new Map<string, SeenCall>();
   #activeMs = 0;
 
-  constructor(session: ProjectSession, replication: Replication) {
-    [this.#session, this.replication] = [session, replication];
+  constructor(session: ProjectSession, replication: Replication, poolers: Poolers) {
+    [this.#session, this.replication, this.#poolers] = [session, replication, poolers];
   }
 
   /** Opens the gate of each container that has a new tap. Throws `fault-not-possible`. */
@@ -137,6 +139,9 @@ export class Gates {
     if (event.call.protocol === 'http' && role === 'write') this.#issuing.set(`${callee} ${id}`, seen);
     if (this.#issuing.size > ISSUING_MAX) this.#issuing.delete(this.#issuing.keys().next().value ?? '');
     if (this.replication.connects(seen.caller, callee)) return send('pass');
+    this.#poolers.add(seen.call.from, seen.call.to, event.call.protocol);
+    if (this.#poolers.storeBehind(seen.call.from) === seen.call.to) return send('pass');
+    seen.call.to = this.#poolers.storeBehind(seen.call.to) ?? seen.call.to;
     if (seen.call.isJob && role === 'write') this.jobs.set(callKey(seen.call), seen.call);
     const isBackground = this.background.has(callKey(seen.call));
     const isActivity = this.#transactions.add(seen.call, isBackground) || !isBackground;

@@ -6,6 +6,7 @@ import { inserted } from '#core/compose/resilience/experiments/experiments.testi
 import type { Bench } from './bench.ts';
 import { Gates } from './gates.ts';
 import { runExperiment } from './lab.ts';
+import { Poolers } from './poolers.ts';
 
 /** Runs a write until its job's call is seen. `onRead` runs after each read has taken its rows, and begins such a call with `write`. */
 async function rowsAfter(onRead: (reads: number, write: () => () => void) => void): Promise<number> {
@@ -17,7 +18,7 @@ async function rowsAfter(onRead: (reads: number, write: () => () => void) => voi
   const tap = { gate: async (_: unknown, listener: typeof emit) => (emit = listener), decide: () => undefined };
   const taps = { listeningPorts: () => [], tapOf: async () => tap, ignoredAddresses: new Set() };
   const session = { containers: [{ node: 'db', container: { addresses: [] } }], taps, find: () => undefined };
-  const gates = new Gates(session as never, { connects: () => false } as never);
+  const gates = new Gates(session as never, { connects: () => false } as never, new Poolers([]));
   await gates.refresh();
   const write = () => {
     const id = (calls += 1);

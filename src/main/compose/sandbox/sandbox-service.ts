@@ -21,6 +21,7 @@ import { Journey } from './journey.ts';
 import { seenIn, writesOf } from './learned-writes.ts';
 import { namedWrites } from './named-writes.ts';
 import { chooseTraffic } from './outage-traffic.ts';
+import { Poolers } from './poolers.ts';
 import { Replication } from './replication.ts';
 import { runExperiments } from './run-experiments.ts';
 import { Services } from './services.ts';
@@ -71,7 +72,8 @@ export class SandboxService {
     const { user = process.env['ORRERY_STORE_USER'], password = process.env['ORRERY_STORE_PASSWORD'] } =
       storeLogin ?? {};
     const stores = await trackStores(session, { ...(user && { user }), ...(password && { password }) });
-    const gates = new Gates(session, new Replication(session, stores));
+    const names = [...stores.stores.map(({ name }) => name), ...stores.untracked.map(({ service }) => service)];
+    const gates = new Gates(session, new Replication(session, stores), new Poolers(names));
     const publish = (): void => this.#seen.set(seenIn(journey));
     const journey = new Journey(stores, gates, await stores.save(), publish);
     this.#tracked = { stores, gates, journey };
