@@ -90,7 +90,7 @@ export class Tester {
   async settle(): Promise<void> {
     const write = this.#interrupted;
     this.#interrupted = null;
-    if (write !== null) await this.#recover(write);
+    if (write !== null && !this.#context.experiments.untested.has(write)) await this.#recover(write);
   }
 
   keep(experiment: Experiment): Recorded {
