@@ -55,7 +55,8 @@ export function judgeReads(references: readonly Experiment[], experiment: Experi
   const stale = references.map((reference) => {
     const expected = reference.shown ?? [];
     // An error lacks the new fields too.
-    const answered = shown.filter((read) => !failedIn(experiment, reference).includes(read));
+    const failed = failedIn(experiment, reference);
+    const answered = shown.filter((read) => !failed.includes(read));
     const keys = new Set(answered.map(({ key }) => key));
     const compared = expected.filter(({ key }) => keys.has(key));
     return differencesOf(compared, answered).filter(({ type }) => type === 'missing');
