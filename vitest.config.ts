@@ -26,7 +26,7 @@ function integration(name: string, options: ProjectOptions = {}): TestProjectInl
       ...timeouts,
       ...native,
       include: [`**/*.${name}.test.ts`],
-      exclude: ['node_modules/**'],
+      exclude: ['**/node_modules/**'],
       globalSetup: GLOBAL_SETUP,
       ...options,
     },
@@ -59,7 +59,7 @@ export default defineConfig({
           exclude: [
             '**/*.{docker,hosts,kubernetes,podman,process,resilience}.test.ts',
             'src/renderer/**',
-            'node_modules/**',
+            '**/node_modules/**',
           ],
         },
       },
