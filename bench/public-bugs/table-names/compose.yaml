@@ -1,0 +1,10 @@
+name: table-names-${V}
+services:
+  db: { extends: { file: ../common.yaml, service: db }, volumes: [/tmp] }
+  api:
+    image: ${ORRERY_IMAGE}
+    extends: { file: ../common.yaml, service: node }
+    command: table-names/api.js
+    restart: unless-stopped
+    depends_on: { db: { condition: service_healthy } }
+    ports: ['127.0.0.1:24141:8000']
