@@ -1,3 +1,4 @@
+import { BSON } from 'mongodb';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import type { GateEvent } from '../../shared/protocol/call-gate.ts';
 import { CallGate } from './call-gate.ts';
@@ -5,7 +6,8 @@ import { ACK, FIN, SYN } from './packet.ts';
 import { packetBytes } from './packets.testing.ts';
 
 const ENDS = { peer: '10.0.0.2', peerPort: 40_000, localPort: 5432 };
-const pg = (kind: string, body: string) => `${kind}\0\0\0${String.fromCharCode(body.length + 4)}${body}`;
+const pg = (kind: string, body: string) =>
+  `${kind}\0\0${String.fromCharCode((body.length + 4) >> 8, (body.length + 4) & 0xff)}${body}`;
 const DONE = pg('C', 'OK\0') + pg('Z', 'I');
 
 const LOGIN: ['caller' | 'callee', string][] = [
@@ -220,4 +222,64 @@ test('an HTTP write is identified by its idempotency key, or else by a body that
   const keyed = (key: string, body: string) => hashOf(body, `Idempotency-Key: ${key}\r\n`);
   expect(new Set([hashOf('one'), hashOf('one', 'Traceparent: 1\r\n'), hashOf('two')]).size).toBe(2);
   expect([keyed('a', 'one') === keyed('a', 'two'), keyed('a', 'one') === keyed('b', 'one')]).toEqual([true, false]);
+});
+
+const batch = (sql: string) => pg('P', `\0${sql}\0\0\0`) + pg('B', '\0\0\0\0\0\0\0\0') + pg('E', '\0\0\0\0\0');
+
+test.each([
+  [['BEGIN', 'INSERT INTO orders VALUES (1)'], 'write', true],
+  [['BEGIN', 'SELECT id FROM orders'], 'read', true],
+  [['BEGIN', 'INSERT INTO orders VALUES (1)', 'COMMIT'], 'write', undefined],
+  [['BEGIN'], 'begin', undefined],
+])('the batch %j is a %s, and says whether it leaves a transaction open', (statements, role, isInTransaction) => {
+  const { send, calls } = connect();
+  send('caller', statements.map(batch).join('') + pg('S', ''));
+  expect(calls().map((call) => [call.role, call.isInTransaction])).toEqual([[role, isInTransaction]]);
+});
+
+test('a call names the tables that it joins, and one that is too long to read may use any', () => {
+  const { query, send, calls } = connect();
+  query('SELECT 1 FROM people JOIN trips ON true');
+  send('callee', DONE);
+  query(`SELECT ${'a, '.repeat(1_500)} b FROM people`);
+  expect(calls().map(({ joins }) => joins)).toEqual([['people', 'trips'], ['*']]);
+});
+
+const my = (sequenceId: number, body: string) => `${String.fromCharCode(body.length, 0, 0, sequenceId)}${body}`;
+
+test.each([
+  ['an OK packet inside a transaction', my(1, '\0\x01\xfc\x10\x27\x01\0\0\0'), true],
+  ['an OK packet under autocommit', my(1, '\0\x01\x01\x02\0\0\0'), undefined],
+  ['returned rows inside a transaction', my(1, '\x01') + my(2, '\x03def') + my(3, '\xfe\0\0\x01\0\0\0'), true],
+])('MySQL tells by %s whether a write has been committed', (_, response, isInTransaction) => {
+  const { events, send, decide } = connect([]);
+  send('caller', my(0, '\x03INSERT INTO orders VALUES (1)'));
+  decide('pass');
+  send('callee', response);
+  expect(events.flatMap((event) => (event.type === 'ended' ? [event.isInTransaction] : []))).toEqual([isInTransaction]);
+});
+
+test('the commands of a MongoDB transaction share a session, and a lookup names its collection', () => {
+  const lsid = { id: new BSON.UUID() };
+  const callOf = (command: object) => {
+    const { send, calls } = connect([]);
+    const body = BSON.serialize({ ...command, lsid });
+    const header = new Int32Array([21 + body.length, 1, 0, 2013, 0]);
+    send('caller', Buffer.concat([Buffer.from(header.buffer), Buffer.of(0), body]).toString('latin1'));
+    return calls()[0];
+  };
+  const [insert, lookup, commit, outside] = [
+    { insert: 'orders', autocommit: false },
+    { aggregate: 'rooms', pipeline: [{ $lookup: { from: 'repairs' } }], autocommit: false },
+    { commitTransaction: 1, autocommit: false },
+    { insert: 'jobs' },
+  ].map(callOf);
+  const session = insert?.session ?? expect.fail('no session');
+  expect([insert, lookup, commit, outside].map((call) => [call?.session, call?.isInTransaction])).toEqual([
+    [session, true],
+    [session, true],
+    [session, undefined],
+    [undefined, undefined],
+  ]);
+  expect(lookup?.joins).toEqual(['repairs']);
 });

@@ -1,14 +1,16 @@
 /** Follows the calls that a container receives, and holds each write until its verdict (protocol/call-gate.ts). Pure. */
 import type { GatedCall, GateEvent, GateVerdict } from '../../shared/protocol/call-gate.ts';
-import { AGAIN, type Position } from './call-positions.ts';
+import { AGAIN, roleOf, type Position } from './call-positions.ts';
 import { CallTrackers, type CallTracker } from './call-tracker.ts';
 import { textAt } from './decoders/decoder.ts';
 import { identityOf } from './decoders/http.ts';
 import { memoize } from './decoders/memoize.ts';
 import { protocolOf } from './decoders/protocols.ts';
 import { connectionKeyOf } from './faults-core.ts';
+import { joinedTablesOf } from './joined-tables.ts';
 import type { HeldPacket } from './packet-queue.ts';
 import { FIN, Packet, RST, SYN, TCP } from './packet.ts';
+import { leavesTransactionOpen, sessionOf } from './transaction-start.ts';
 import { hashOf, readsToo, writeOf } from './writes.ts';
 
 /** A packet in the kernel's queue, with a copy of its bytes. */
@@ -191,7 +193,7 @@ export class CallGate {
     if (tracker.state !== 'intact') return 'refuse';
     this.#readIds(connection, packet);
     if (tracker.readResponse(packet) === null) return 'pass';
-    this.#endCalls(connection);
+    this.#endCalls(connection, tracker.isInTransaction);
     connection.isReused = true;
     if (!connection.cutsResponse) return 'pass';
     tracker.state = 'broken';
@@ -209,11 +211,14 @@ export class CallGate {
     if (request.hasIssued) this.#ports.emit({ type: 'issued', atMs: this.#ports.nowMs(), id: request.id, ids }, false);
   }
 
-  #endCalls({ open, request, tracker }: Connection): void {
+  #endCalls({ open, request, tracker }: Connection, isInTransaction = false): void {
     for (const id of open.splice(0)) {
       const identity = id === request?.id ? identityOf(request.text) : null;
-      const hash = identity && { hash: hashOf(this.#salt, identity) };
-      this.#ports.emit({ type: 'ended', atMs: this.#ports.nowMs(), id, ...hash }, isStore(tracker));
+      const details = {
+        ...(identity && { hash: hashOf(this.#salt, identity) }),
+        ...(isInTransaction && { isInTransaction }),
+      };
+      this.#ports.emit({ type: 'ended', atMs: this.#ports.nowMs(), id, ...details }, isStore(tracker));
     }
   }
 
@@ -224,6 +229,12 @@ export class CallGate {
     const index = writes.some(Boolean) ? writes.findIndex(Boolean) : commands.length - 1;
     const write = writes[index];
     const mayRead = protocol === 'postgres' && position.role === 'write' && decoded?.queries?.some(readsToo) === true;
+    const isRead = position.role === 'begin' && decoded !== null && roleOf(protocol, decoded, index) === 'read';
+    const role = isRead ? 'read' : position.role;
+    const text = (): string => textAt(packet.bytes, packet.payloadStart, packet.payloadEnd);
+    const content = role === 'read' || role === 'write' ? decoded : null;
+    const session = sessionOf(protocol, text);
+    const joins = content ? joinedTablesOf(protocol, content, text) : [];
     return {
       id: (this.#lastId += 1),
       peer: packet.addressText(packet.peer),
@@ -232,10 +243,13 @@ export class CallGate {
       protocol,
       name: this.#digestOf(position.role + position.name.replace(AGAIN, '')),
       command: commands[index] ?? null,
-      role: position.role,
+      role,
       response: isAwaiting ? (position.isBlocking ? 'blocking' : 'prompt') : 'none',
       ...(write && { write }),
       ...(mayRead && { readsToo: true }),
+      ...(content && leavesTransactionOpen(protocol, content, text) && { isInTransaction: true }),
+      ...(session && { session: this.#digestOf(session) }),
+      ...(joins.length > 0 && { joins }),
     };
   }
 }

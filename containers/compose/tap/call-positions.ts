@@ -102,7 +102,7 @@ export class CallPositions {
   }
 }
 
-function roleOf(protocol: TapProtocol, decoded: DecodedRequests, index: number): Role {
+export function roleOf(protocol: TapProtocol, decoded: DecodedRequests, index: number): Role {
   if (decoded.isPreparation === true) return 'setup';
   // One query may hold several statements, of which the command names the first.
   if (writeOf(protocol, decoded, index) !== null) return 'write';

@@ -11,6 +11,9 @@ export type GateScope = {
   serverPorts?: readonly number[];
 };
 
+/** Stands for tables whose names are not known, such as those behind a view. */
+export const ANY_TABLE = '*';
+
 export type GatedCall = {
   id: number;
   /** The caller's address and source port, which identify the connection. */
@@ -29,16 +32,23 @@ export type GatedCall = {
   write?: TapWrite;
   /** A write to PostgreSQL that may depend on other rows, because it has a subquery or calls a function. */
   readsToo?: true;
+  /** A transaction is open after it, although no call with the role `begin` may have come. */
+  isInTransaction?: true;
+  /** Equal for the calls of one MongoDB transaction, which belongs to no connection. */
+  session?: string;
+  /** The tables of its joins and subqueries, as the statement spells them. */
+  joins?: string[];
 };
 
 /**
  * A call has `ended` when its response begins, or its connection closes. `hash` is salted, and equal for HTTP writes with
  * the same idempotency key, or else the same content. A store's events arrive in batches, so only `atMs` orders those of
  * different taps. It is on the monotonic clock of the containers' kernel. `issued` has the ids in the response to an HTTP write.
+ * Without autocommit, only MySQL's response shows that a call `isInTransaction`.
  */
 export type GateEvent = { atMs: number } & (
   | { type: 'call'; call: GatedCall }
-  | { type: 'ended'; id: number; hash?: string }
+  | { type: 'ended'; id: number; hash?: string; isInTransaction?: true }
   | { type: 'issued'; id: number; ids: string[] }
 );
 

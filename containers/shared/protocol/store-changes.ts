@@ -17,6 +17,9 @@ export type RowChange = {
   after: Row | null;
 };
 
+/** `references` has the table to which each foreign key of a single column refers, by that column. */
+export type TrackedTable = Pick<RowChange, 'store' | 'table'> & { references: Record<string, string> };
+
 /** The schema or database that holds the change logs, or else the beginning of their names. The audit's readers skip it. */
 export const TRACKING_NAMESPACE = 'orrery_tracking';
 
@@ -24,6 +27,7 @@ export type TrackingAction =
   /** If the server's own login is no administrator's, the first of `logins` that is one takes its place. */
   | { type: 'start'; data: 'disposable'; logins: Login[] }
   | { type: 'changes' }
+  | { type: 'locks' }
   | { type: 'pause'; ms: number }
   | { type: 'save' | 'restore'; state: number };
 
@@ -35,9 +39,12 @@ export type TrackingRequest = {
   action: TrackingAction;
 };
 
-/** `refused`: the server was reached, so that a search for its new address or primary would not help. */
+/**
+ * `start` also lists the `tables`, and `locks` sets `hasLockWait` if the system can tell. `refused`: the server was reached, so
+ * that a search for its new address or primary would not help.
+ */
 export type TrackingResult =
-  | { status: 'done'; changes: RowChange[] }
+  | { status: 'done'; changes: RowChange[]; tables?: TrackedTable[]; hasLockWait?: boolean }
   | { status: 'refused'; cause: string }
   | ReadFailure;
 

@@ -18,6 +18,7 @@ import {
   WAIT_MS,
   waitUntil,
   WORK_TIMEOUT_MS,
+  type ListedTable,
   type TableChange,
   type Target,
   type TrackedSystem,
@@ -89,12 +90,7 @@ class MongoTracker implements Tracker {
 
   restore(state: number): Promise<void> {
     return this.#using(async (client) => {
-      const open = [
-        { $currentOp: { allUsers: true, idleSessions: true } },
-        { $match: { transaction: { $exists: true } } },
-      ];
-      if (this.#isReplicaSet)
-        await waitUntil(async () => (await client.db('admin').aggregate(open).toArray()).length === 0, BUSY);
+      if (this.#isReplicaSet) await waitUntil(() => endsTransactions(client), BUSY);
       // The filters of past writes have to run on the present shadows.
       await this.#refresh(client);
       const { undo, redo, arrive } = this.#states.routeTo(state);
@@ -112,6 +108,10 @@ class MongoTracker implements Tracker {
       }
       await flush(client, this.#isReplicaSet ? await liveMembers(client) : 1);
     });
+  }
+
+  tables(): ListedTable[] {
+    return [...this.#collections.values()].map((collection) => ({ table: this.#nameOf(collection), references: {} }));
   }
 
   #newSource(): WriteSource {
@@ -179,6 +179,20 @@ class MongoTracker implements Tracker {
       collection.uuid = uuid;
     }
   }
+}
+
+/** Returns whether none is open. The server keeps the transaction of a killed client for a minute, so that one is aborted. */
+async function endsTransactions(client: MongoClient): Promise<boolean> {
+  const admin = client.db('admin');
+  const list = (filter: Document): Promise<Document[]> =>
+    admin
+      .aggregate([{ $currentOp: { allUsers: true, idleSessions: true, idleConnections: true } }, { $match: filter }])
+      .toArray();
+  const open = await list({ transaction: { $exists: true } });
+  for (const { connectionId, lsid } of open)
+    if ((await list({ type: 'op', connectionId })).length === 0)
+      await admin.command({ killAllSessionsByPattern: [{ lsid }] });
+  return open.length === 0;
 }
 
 async function liveMembers(client: MongoClient): Promise<number> {

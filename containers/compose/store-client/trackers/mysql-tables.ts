@@ -29,6 +29,8 @@ export type Table = {
   isTransactional: boolean;
   isPartitioned: boolean;
   cascades: Cascade[];
+  /** By column, the table to which a foreign key of that column alone refers. */
+  parents: Map<string, Table>;
 };
 
 export const quote = (...names: string[]): string => names.map((name) => `\`${name.replaceAll('`', '``')}\``).join('.');
@@ -124,19 +126,38 @@ function indexesOf(columns: Column[], rows: string[][]): (Index & { isKey: boole
   return indexes.toSorted((a, b) => a.rank - b.rank);
 }
 
+/** By quoted table, a row for each column of its foreign keys. */
+type ForeignKeys = Map<string, string[][]>;
+
+const readForeignKeys = (query: Query): Promise<ForeignKeys> =>
+  byTable(
+    query,
+    'key_column_usage',
+    'constraint_name, column_name, referenced_table_schema, referenced_table_name, referenced_column_name',
+    'AND referenced_table_name IS NOT NULL ORDER BY ordinal_position',
+  );
+
+function addParents(tables: Map<string, Table>, references: ForeignKeys): void {
+  for (const child of tables.values())
+    for (const [only = [], ...more] of Map.groupBy(references.get(child.from) ?? [], ([name]) => name).values()) {
+      const [, column = '', database = '', name = ''] = only;
+      const parent = tables.get(quote(database, name));
+      if (parent !== undefined && more.length === 0) child.parents.set(column, parent);
+    }
+}
+
 /** A child's shadow also gets the index by which its rows are found from the parent. */
-async function addCascades(query: Query, tables: Map<string, Table>, indexes: Map<Table, Index[]>): Promise<void> {
+async function addCascades(
+  query: Query,
+  tables: Map<string, Table>,
+  indexes: Map<Table, Index[]>,
+  references: ForeignKeys,
+): Promise<void> {
   const rules = await byTable(
     query,
     'referential_constraints',
     'constraint_name',
     `AND CONCAT(delete_rule, update_rule) REGEXP 'CASCADE|SET'`,
-  );
-  const references = await byTable(
-    query,
-    'key_column_usage',
-    'constraint_name, column_name, referenced_table_schema, referenced_table_name, referenced_column_name',
-    'AND referenced_table_name IS NOT NULL ORDER BY ordinal_position',
   );
   for (const child of tables.values())
     for (const [constraint] of rules.get(child.from) ?? []) {
@@ -204,10 +225,13 @@ export async function readTables(query: Query): Promise<Table[]> {
       isTransactional: engine === 'InnoDB',
       isPartitioned: options?.includes('partitioned') === true,
       cascades: [],
+      parents: new Map(),
     };
     tables.set(from, table);
     indexes.set(table, own);
   }
-  await addCascades(query, tables, indexes);
+  const references = await readForeignKeys(query);
+  addParents(tables, references);
+  await addCascades(query, tables, indexes, references);
   return [...tables.values()];
 }

@@ -18,6 +18,7 @@ import {
   WAIT_MS,
   waitUntil,
   WORK_TIMEOUT_MS,
+  type ListedTable,
   type TableChange,
   type Target,
   type TrackedSystem,
@@ -253,7 +254,27 @@ class MysqlTracker implements Tracker {
     return true;
   }
 
-  #nameOf({ table: { database, name } }: Source): string {
+  /** Neither query needs a privilege. */
+  hasLockWait(): Promise<boolean> {
+    return using(this.#target.server, async (query) => {
+      const [[, rowWaits] = []] = await query(`SHOW GLOBAL STATUS LIKE 'Innodb_row_lock_current_waits'`);
+      const others = await query(
+        `SELECT 1 FROM information_schema.processlist WHERE state REGEXP '^(User|Waiting for .*) lock$'`,
+      );
+      return Number(rowWaits) !== 0 || others.length > 0;
+    });
+  }
+
+  tables(): ListedTable[] {
+    return [...this.#sources.present.keys()].map((table) => ({
+      table: this.#nameOf({ table }),
+      references: Object.fromEntries(
+        [...table.parents].map(([column, parent]) => [column, this.#nameOf({ table: parent })]),
+      ),
+    }));
+  }
+
+  #nameOf({ table: { database, name } }: Pick<Source, 'table'>): string {
     return nameOf({ database, schema: null, table: name }, this.#target.home, { defaultSchema: null });
   }
 

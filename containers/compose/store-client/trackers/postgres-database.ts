@@ -20,7 +20,16 @@ import {
   type Sequence,
 } from './postgres-schema.ts';
 import { StateTree, type Route } from './state-tree.ts';
-import { BUSY, CHANGED_ROWS_MAX, LOG_LOST, refusal, TOO_MANY_CHANGES, WAIT_MS, type TableChange } from './tracker.ts';
+import {
+  BUSY,
+  CHANGED_ROWS_MAX,
+  LOG_LOST,
+  refusal,
+  TOO_MANY_CHANGES,
+  WAIT_MS,
+  type ListedTable,
+  type TableChange,
+} from './tracker.ts';
 
 /** The first attempts give up before the application's deadlock timeout of 1 s. The last one outlasts it, which cancels an autovacuum. */
 const LOCK_TIMEOUTS_MS = [100, 100, 200, 200, 400, 800, 1_200];
@@ -114,6 +123,16 @@ export class PostgresDatabase {
     if (this.#hasLog) await query(`SELECT setval('${PAUSE}', ${NOW_MS} + ${ms})`);
   }
 
+  tables(): ListedTable[] {
+    return [...this.#relations.values()].map((relation) => {
+      const parents = Object.entries(relation.references).flatMap(([column, oid]) => {
+        const parent = this.#relations.get(oid);
+        return parent ? [[column, this.#nameOf(parent)] as const] : [];
+      });
+      return { table: this.#nameOf(relation), references: Object.fromEntries(parents) };
+    });
+  }
+
   tablesAt(state: number): [id: string, name: string][] {
     return [...this.#states.routeTo(state).target.tables];
   }
@@ -168,7 +187,8 @@ export class PostgresDatabase {
     const reads = this.#sequences.map(
       ({ oid, from }) => `(${oid}::oid, (SELECT last_value || ', ' || is_called FROM ${from}))`,
     );
-    return new Map(reads.length === 0 ? [] : await query<[number, string]>(`VALUES ${reads.join(', ')}`));
+    if (reads.length === 0) return new Map();
+    return new Map(await query<[number, string]>(`VALUES ${reads.join(', ')}`, { isFrequent: true }));
   }
 
   #nameOf({ root: [schema, table] }: Relation): string {
@@ -179,6 +199,7 @@ export class PostgresDatabase {
   async #refresh(query: Query, areRowsNew = true): Promise<void> {
     const [[fingerprint, hasLog] = ['', false]] = await query<[string, boolean]>(
       `${FINGERPRINT}, EXISTS (SELECT FROM pg_namespace WHERE nspname = '${TRACKING_NAMESPACE}')`,
+      { isFrequent: true },
     );
     if (this.#hasLog && !hasLog) throw LOG_LOST;
     if (fingerprint === this.#fingerprint) return;

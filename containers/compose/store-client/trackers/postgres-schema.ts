@@ -3,6 +3,7 @@
  * and each added row with +1. Sums need no order, so the log draws from no sequence that `lastval` could see, and no unique
  * index on which two transactions could conflict.
  */
+import { hash } from 'node:crypto';
 import pg from 'pg';
 import { TRACKING_NAMESPACE } from '../../../shared/protocol/store-changes.ts';
 
@@ -83,6 +84,8 @@ export type Relation = {
   layout: string;
   columns: Column[];
   key: string[];
+  /** By column, the object id of the table to which it refers. */
+  references: Record<string, number>;
   hasTriggers: boolean;
   /** The application's enabled triggers, each with its `tgenabled`. */
   triggers: [name: string, mode: 'O' | 'A' | 'R'][];
@@ -120,6 +123,8 @@ export const RELATIONS = `
         'isGenerated', coalesce(to_jsonb(a) ->> 'attgenerated', '') <> '') ORDER BY attnum)
       FROM pg_attribute a JOIN pg_type t ON t.oid = atttypid WHERE ${LIVE_COLUMNS}),
     'key', coalesce((${KEY}), '[]'),
+    'references', (SELECT coalesce(json_object_agg(attname, confrelid::int8), '{}') FROM pg_constraint
+      JOIN pg_attribute ON attrelid = conrelid AND conkey = ARRAY[attnum] WHERE conrelid = c.oid AND contype = 'f'),
     'hasTriggers', (SELECT count(*) = 2 FROM pg_trigger WHERE tgrelid = c.oid AND tgname ~ '^${TRACKING_NAMESPACE}' AND tgenabled = 'A'),
     'triggers', (SELECT coalesce(json_agg(json_build_array(tgname, tgenabled)), '[]') FROM pg_trigger
       WHERE tgrelid = c.oid AND NOT tgisinternal AND tgname !~ '^${TRACKING_NAMESPACE}' AND tgenabled <> 'D'))
@@ -132,13 +137,16 @@ export const SEQUENCES = `
       WHERE classid = 'pg_class'::regclass AND objid = c.oid AND refclassid = classid AND deptype IN ('a', 'i') LIMIT 1))
   FROM pg_sequence JOIN pg_class c ON c.oid = seqrelid JOIN pg_namespace n ON n.oid = c.relnamespace WHERE ${IS_APPLICATIONS}`;
 
-export type Query = <Row extends unknown[]>(text: string) => Promise<Row[]>;
+/** `isFrequent`: a single statement whose plan the connection keeps. */
+export type Query = <Row extends unknown[]>(text: string, options?: { isFrequent: boolean }) => Promise<Row[]>;
 
 /** Returns the rows of the last statement. */
 export const queryOn =
   (client: pg.Client): Query =>
-  async <Row extends unknown[]>(text: string) =>
-    [await client.query<Row>({ text, rowMode: 'array' })].flat().at(-1)?.rows ?? [];
+  async <Row extends unknown[]>(text: string, { isFrequent = false } = {}) => {
+    const prepared = isFrequent && { name: hash('sha1', text) };
+    return [await client.query<Row>({ text, rowMode: 'array', ...prepared })].flat().at(-1)?.rows ?? [];
+  };
 
 export async function inTransaction<Result>(query: Query, work: () => Promise<Result>): Promise<Result> {
   await query('BEGIN');

@@ -11,6 +11,7 @@ import {
   WAIT_MS,
   waitUntil,
   WORK_TIMEOUT_MS,
+  type ListedTable,
   type TableChange,
   type Target,
   type TrackedSystem,
@@ -120,6 +121,14 @@ class PostgresTracker implements Tracker {
 
   async pause(ms: number): Promise<void> {
     await this.#each((database, query) => database.pause(query, ms));
+  }
+
+  async hasLockWait(): Promise<boolean> {
+    return (await select(this.#target.server, 'SELECT FROM pg_locks WHERE NOT granted LIMIT 1')).length > 0;
+  }
+
+  tables(): ListedTable[] {
+    return [...this.#databases.values()].flatMap((database) => database.tables());
   }
 
   async #each<Result>(work: (database: PostgresDatabase, query: Query) => Promise<Result>) {

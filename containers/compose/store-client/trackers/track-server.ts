@@ -4,15 +4,7 @@ import type { Login, StoreServer } from '../../../shared/protocol/store-client.t
 import type { ReadableSystem } from '../../../shared/protocol/store-reading.ts';
 import { readerOf } from '../readers/read-server.ts';
 import { explain, FORBIDDEN, LOCKED } from '../readers/reader.ts';
-import {
-  BUSY,
-  NOT_PERMITTED,
-  refusal,
-  type TableChange,
-  type Target,
-  type TrackedSystem,
-  type Tracker,
-} from './tracker.ts';
+import { BUSY, NOT_PERMITTED, refusal, type Target, type TrackedSystem, type Tracker } from './tracker.ts';
 
 const MODULES: Record<ReadableSystem, () => Promise<{ system: TrackedSystem }>> = {
   postgres: () => import('./postgres.ts'),
@@ -20,6 +12,8 @@ const MODULES: Record<ReadableSystem, () => Promise<{ system: TrackedSystem }>> 
   mongodb: () => import('./mongodb.ts'),
   redis: () => import('./redis.ts'),
 };
+
+type Done = Partial<Extract<TrackingResult, { status: 'done' }>>;
 
 /** By system and store. */
 const started = new Map<string, { target: Target; tracker: Tracker; states: Set<number> }>();
@@ -30,32 +24,33 @@ async function mostPrivileged(system: TrackedSystem, server: StoreServer, logins
   return server;
 }
 
-async function perform(system: TrackedSystem, request: TrackingRequest): Promise<TableChange[]> {
-  const { server, home, action } = request;
-  const id = `${request.system} ${request.store}`;
+async function perform(system: TrackedSystem, request: TrackingRequest): Promise<Done> {
+  const { store, server, home, action } = request;
+  const id = `${request.system} ${store}`;
   if (action.type === 'start') {
     const target = { server: await mostPrivileged(system, server, action.logins), home };
-    started.set(id, { target, tracker: await system.start(target), states: new Set() });
-    return [];
+    const tracker = await system.start(target);
+    started.set(id, { target, tracker, states: new Set() });
+    return { tables: tracker.tables?.().map((table) => ({ store, ...table })) ?? [] };
   }
   const entry = started.get(id);
   if (entry === undefined) throw refusal("Orrery's store client was restarted, and has lost the saved states");
   const { target, tracker, states } = entry;
   target.server = { ...server, login: target.server.login };
-  if (action.type === 'changes') return tracker.changes();
-  if (action.type === 'pause') return (await tracker.pause?.(action.ms), []);
+  if (action.type === 'changes') return { changes: (await tracker.changes()).map((change) => ({ store, ...change })) };
+  if (action.type === 'locks') return tracker.hasLockWait ? { hasLockWait: await tracker.hasLockWait() } : {};
+  if (action.type === 'pause') return (await tracker.pause?.(action.ms), {});
   if (action.type === 'restore' && !states.has(action.state)) throw refusal(`state ${action.state} was not saved`);
   // A save is repeated if its response was lost.
   if (action.type === 'restore' || !states.has(action.state)) await tracker[action.type](action.state);
   states.add(action.state);
-  return [];
+  return {};
 }
 
 export async function trackServer(request: TrackingRequest): Promise<TrackingResult> {
   const [{ system }, reader] = await Promise.all([MODULES[request.system](), readerOf(request.system)]);
   try {
-    const changes = await perform(system, request);
-    return { status: 'done', changes: changes.map((change) => ({ store: request.store, ...change })) };
+    return { status: 'done', changes: [], ...(await perform(system, request)) };
   } catch (error) {
     const problem = explain(reader, error);
     const { reach, message } = problem === FORBIDDEN ? NOT_PERMITTED : problem === LOCKED ? BUSY : problem;

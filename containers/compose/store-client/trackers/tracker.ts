@@ -1,6 +1,6 @@
 /** What the sandbox needs from each system. Unlike a reader, a tracker writes to its store. */
 import { setTimeout as delay } from 'node:timers/promises';
-import type { RowChange } from '../../../shared/protocol/store-changes.ts';
+import type { RowChange, TrackedTable } from '../../../shared/protocol/store-changes.ts';
 import type { StoreServer } from '../../../shared/protocol/store-client.ts';
 import { Unreadable } from '../readers/reader.ts';
 
@@ -25,6 +25,7 @@ export const schemaChanged = (tables: readonly string[]): Unreadable =>
   refusal(`all was restored except what has been dropped or altered since: ${tables.join(', ')}`);
 
 export type TableChange = Omit<RowChange, 'store'>;
+export type ListedTable = Omit<TrackedTable, 'store'>;
 
 /** The caller replaces `server` when the store has a new address or primary. */
 export type Target = { server: StoreServer; readonly home: string | null };
@@ -35,6 +36,10 @@ export type Tracker = {
   save(state: number): Promise<void>;
   restore(state: number): Promise<void>;
   pause?(ms: number): Promise<void>;
+  /** Whether any session is waiting for a lock. */
+  hasLockWait?(): Promise<boolean>;
+  /** As of the last call. A store of keys has none. */
+  tables?(): ListedTable[];
 };
 
 export type TrackedSystem = {

@@ -29,8 +29,13 @@ const LOGIN_FILLER = { from: 13, to: 32 } as const;
  * query.
  */
 const NAMED_BYTES = QUERY_BYTES_MAX + 500;
-/** Number of leading bytes of a server packet that are needed to recognize an error. */
-const ERROR_BYTES = 9;
+/** Number of leading bytes of a server packet that are needed to recognize an error, or to read an OK packet's status. */
+const STATUS_BYTES = 21;
+/** The first byte of the packet that ends a result set. A row that starts with it is 16 MiB long. */
+const END_OF_ROWS = 0xfe;
+const IN_TRANSACTION = 1;
+/** By the first byte of a length-encoded integer, how many more it has. */
+const INTEGER_BYTES: Readonly<Record<number, number>> = { 252: 2, 253: 3, 254: 8 };
 
 /** A packet header. `isCompressed` means that the payload is compressed. */
 type Header = { headerBytes: number; length: number; sequenceId: number; isCompressed: boolean };
@@ -39,6 +44,9 @@ type Packet = Framed<Header>;
 const statementAt = statementReader('mysql');
 
 export const mysql: Protocol = { isRequest: isMysql, decoder, isStore: true, needsFullCapture: true };
+
+/** A response starts with sequence id 1. A 1 after a 0 does not count: the id has only wrapped around in a long response. */
+const startsResponse = ({ sequenceId }: Packet, previousId: number): boolean => sequenceId === 1 && previousId !== 0;
 
 function decoder(): Decoder {
   /** Compression state. `requested`: the client asked for compression, which starts once authentication succeeds. */
@@ -52,34 +60,27 @@ function decoder(): Decoder {
   });
   const serverReader = new FrameReader<Header>({
     headerAt: headerOf,
-    bufferedBytes: () => ERROR_BYTES,
+    bufferedBytes: () => STATUS_BYTES,
     hasAmbiguousHeaders: true,
   });
   const commands = new Commands();
   /** Sequence id of the server's last packet since the request, or -1 if there is none yet. */
   let lastSequenceId = -1;
 
-  /**
-   * Whether the packet starts a response, which has sequence id 1. A 1 after a 0 does not count: the id has only
-   * wrapped around in a long response.
-   */
-  function startsResponse({ sequenceId }: Packet): boolean {
-    const isStart = sequenceId === 1 && lastSequenceId !== 0;
-    lastSequenceId = sequenceId;
-    return isStart;
-  }
-
   function response(bytes: Uint8Array, start: number, end: number, length = end - start): DecodedResponses | null {
     const packets = serverReader.read(bytes, start, end, length);
     const [failures, errorCodes]: [boolean[], string[]] = [[], []];
-    let [errors, unclear] = [0, 0];
+    let [errors, unclear, status] = [0, 0, 0];
     for (const packet of packets) {
       // The login has sequence id 1, so a later OK packet means that authentication has succeeded.
       const isLaterOk = packet.sequenceId > 1 && packet.bytes[packet.start] === 0;
       if (compression === 'requested' && isLaterOk) compression = 'on';
       const hasFailed = isMysqlError(packet);
       errors += Number(hasFailed);
-      if (startsResponse(packet)) {
+      const isFirst = startsResponse(packet, lastSequenceId);
+      lastSequenceId = packet.sequenceId;
+      status = statusOf(packet, isFirst && !commands.isPreparing) ?? status;
+      if (isFirst) {
         failures.push(hasFailed);
         unclear += Number(packet.isCompressed);
         commands.settle(packet);
@@ -89,7 +90,9 @@ function decoder(): Decoder {
       if (hasFailed && last >= 0) [failures[last], errorCodes[last]] = [true, errorCodeOf(packet)];
     }
     const isExact = serverReader.extrapolation === 1;
-    if (failures.length > 0) return { errors, failures, errorCodes, count: failures.length, isExact, unclear };
+    const state = (status & IN_TRANSACTION) !== 0 && { isInTransaction: true };
+    if (failures.length > 0)
+      return { errors, failures, errorCodes, count: failures.length, isExact, unclear, ...state };
     // No response starts in this segment. Report any errors in it, but complete no pending request.
     return errors === 0 ? null : { errors, count: 0, isExact: true, streams: [] };
   }
@@ -163,6 +166,10 @@ class Commands {
   readonly #prepared = new Map<number, Query>();
   /** The statement being prepared, until the server returns its id. */
   #preparing: Query | null = null;
+
+  get isPreparing(): boolean {
+    return this.#preparing !== null;
+  }
 
   read({ bytes, start, end, isCompressed }: Packet): Command {
     if (isCompressed) return commandOf(null, 'compressed');
@@ -250,6 +257,15 @@ function isLogin(bytes: Uint8Array, start: number, end: number): boolean {
 /** Whether the packet is an ERR packet: 0xff, the error number, then `#` and the SQL state. */
 const isMysqlError = ({ bytes, start, end, isCompressed }: Packet): boolean =>
   !isCompressed && end - start > 4 && bytes[start] === ERROR && bytes[start + 3] === HASH;
+
+/** The server's status flags. Null unless the packet ends a result set, or `mayBeOk` and is an OK packet. */
+function statusOf({ bytes, start, length, isCompressed }: Packet, mayBeOk: boolean): number | null {
+  if (isCompressed) return null;
+  if (bytes[start] === END_OF_ROWS && length < 0xff_ffff) return u16(bytes, start + 3);
+  // The number of affected rows and the last insert id come first.
+  const skip = (at: number): number => at + 1 + (INTEGER_BYTES[bytes[at] ?? 0] ?? 0);
+  return mayBeOk && bytes[start] === 0 ? u16(bytes, skip(skip(start + 1))) : null;
+}
 
 const errorCodeOf = ({ bytes, start }: Packet): string => String(u16(bytes, start + 1));
 

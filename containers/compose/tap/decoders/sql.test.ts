@@ -62,3 +62,18 @@ test.each([
   const encoded = Buffer.from(query);
   expect(new Query(encoded, 'postgres').name).toBe(name);
 });
+
+test.each([
+  [
+    'select 1 from "public"."a" t inner join "b" on t.id = b.id left join (c join d using (id)) on true',
+    'public.a b c d',
+  ],
+  ['select 1 from a where exists (select 1 from b) order by x, y', 'a b'],
+  ['select 1 from a as x, b y, c where 1 = 1', 'a b c'],
+  ['with recent as (select * from a) select * from recent, b', 'a b'],
+  ['select * from (select id from a) s, lateral unnest(s.tags)', 'a'],
+  ['update a set n = extract(year from at) from b', 'b'],
+  ["insert into a values ('from secret')", ''],
+])('%s takes rows from: %s', (sql, sources) => {
+  expect(new Query(bytes(sql), 'postgres').sources.join(' ')).toBe(sources);
+});

@@ -10,6 +10,12 @@ const OTHER_FROM = /\b(?:(?:EXTRACT|TRIM|SUBSTRING|OVERLAY)\s*\([^()]*?|DISTINCT
 const VERB = /^\s*(\w+)/;
 const TABLE =
   /\b(?:FROM|INTO|UPDATE|TABLE)\s+(?:ONLY\s+|IF\s+(?:NOT\s+)?EXISTS\s+)?((?:["`]?[\p{L}\p{M}\w]+["`]?\.)*["`]?[\p{L}\p{M}\w]+)/iu;
+const NAME = String.raw`[\p{L}\p{M}\w]+(?:\.[\p{L}\p{M}\w]+)*(?![\p{L}\p{M}\w.]|\s*\()`;
+/** A table, or a list of them, each with an optional alias. It takes a text without quotes. */
+const SOURCES = new RegExp(
+  String.raw`\b(?:FROM|JOIN|USING)[\s(]+(?:ONLY\s+)?(?!SELECT\b|LATERAL\b|VALUES\b)(${NAME}(?:(?:\s+(?:AS\s+)?\w+)?\s*,\s*${NAME})*)`,
+  'giu',
+);
 /** Parentheses, and the verbs that can follow common table expressions. */
 const STATEMENT_TOKENS = /[()]|\b(?:SELECT|INSERT|UPDATE|DELETE|MERGE)\b/gi;
 const CTE_NAMES = /([\p{L}\p{M}\w]+)["`]?\s*(?:\([^()]*\)\s*|\s)AS\s*(?:(?:NOT\s+)?MATERIALIZED\s*)?\(/giu;
@@ -37,6 +43,7 @@ export class Query {
   readonly redacted: string;
   readonly isTruncated: boolean;
   #statement: string | null | undefined;
+  #sources: string[] | undefined;
 
   constructor(sql: Uint8Array, dialect: SqlDialect) {
     this.sql = UTF8.decode(sql.subarray(0, QUERY_BYTES_MAX));
@@ -49,6 +56,11 @@ export class Query {
   get statement(): string | null {
     if (this.#statement === undefined) this.#statement = statementOf(this.redacted);
     return this.#statement;
+  }
+
+  /** The tables and views from which it takes rows. */
+  get sources(): string[] {
+    return (this.#sources ??= sourcesOf(this.redacted));
   }
 }
 
@@ -70,9 +82,19 @@ function statementOf(redacted: string): string | null {
   return text.length > STATEMENT_LENGTH_MAX ? text.slice(0, STATEMENT_LENGTH_MAX).toWellFormed() + OMITTED : text;
 }
 
+const withoutOtherFrom = (text: string): string =>
+  text.replaceAll(OTHER_FROM, (match) => match.slice(0, -'FROM'.length));
+
+function sourcesOf(redacted: string): string[] {
+  const text = withoutOtherFrom(redacted).replaceAll(/["`]|\bUSING\s*\(/gi, '');
+  const expressions = new Set(/\bWITH\b/i.test(text) ? Array.from(text.matchAll(CTE_NAMES), ([, name]) => name) : []);
+  const names = [...text.matchAll(SOURCES)].flatMap(([, list = '']) => list.split(','));
+  return [...new Set(names.map((name) => name.trim().split(/\s/, 1).join()))].filter((name) => !expressions.has(name));
+}
+
 /** Names a query by its verb and its first table. */
 function nameOf(redacted: string): string {
-  const text = redacted.replaceAll(OTHER_FROM, (match) => match.slice(0, -'FROM'.length));
+  const text = withoutOtherFrom(redacted);
   const mainAt = verbOf(text) === 'WITH' ? mainStatementAt(text) : 0;
   const main = text.slice(mainAt);
   const mainTable = tableOf(main);

@@ -3,6 +3,7 @@ import { randomUUID } from 'node:crypto';
 import http from 'node:http';
 import { text } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
+import { clinicRoutes } from './clinic.mjs';
 import { created, first, isFixed, isUnavailable, onReplica, sql, transaction } from './database.mjs';
 import { forumRoutes } from './forum.mjs';
 import { officeRoutes } from './office.mjs';
@@ -51,6 +52,7 @@ const admit = (table, id, person) =>
   });
 
 const routes = {
+  ...clinicRoutes,
   ...forumRoutes,
   ...officeRoutes,
   ...shelfRoutes,

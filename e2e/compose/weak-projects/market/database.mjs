@@ -16,6 +16,7 @@ const [pool, replica] = [open('db'), open('replica')];
 
 export const isFixed = Boolean(process.env.FIXED);
 export const sql = (query, ...values) => pool.query(query, values);
+export const connect = () => pool.connect();
 export const onReplica = (query, ...values) => replica.query(query, values);
 export const first = async (result) => (await result).rows[0];
 export const created = (row) => [row ? 201 : 409, row];

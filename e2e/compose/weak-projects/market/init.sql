@@ -76,3 +76,8 @@ create table genres (name text, slug text unique);
 create table payouts (month text);
 create table plans (id serial primary key, state text);
 insert into plans (state) values ('trial');
+create table doctors (id serial primary key, name text);
+create table "Duty" (id serial primary key, owner_id int references doctors);
+create table "Leave" (id serial primary key, owner_id int references doctors);
+create view on_duty as select owner_id from "Duty";
+create table surgeries (id serial primary key);

@@ -59,8 +59,17 @@ function mayCarry(offer: Offer, slots: readonly Omit<BodyField, 'start'>[]): boo
 /** A later record's `user_id` only refers to the user, whose own `id` comes from the step that created it. */
 const referenceRank = (offer: Offer): number => Math.sign(stemsOf(nameOf(offer)).length);
 
-/** Short ids repeat from table to table, so the names have to agree too. 0: the slot does not hold this id. */
-function affinity(offer: Offer, slot: BodyField, isSegment: boolean): number {
+/** Whether the request has stored the slot in a foreign key to a row of `source`, as an `author` is a row of `POST /users`. */
+const refersTo = ({ records }: Noted, slot: BodyField, source: Noted): boolean =>
+  (records?.referenced ?? []).some(
+    ({ column, place, id }) =>
+      id === slot.value &&
+      stemsOf(slot.name).some((stem) => stemsOf(column).includes(stem)) &&
+      source.records?.created.some((row) => row.place === place && row.id === id),
+  );
+
+/** Short ids repeat from table to table, so the names or a foreign key have to agree too. 0: the slot does not hold this id. */
+function affinity(offer: Offer, slot: BodyField, isSegment: boolean, request: Noted): number {
   const { source, path, value, isLink } = offer;
   if (slot.name === nameOf(offer) && TOKEN_NAME.test(slot.name)) return 3;
   const isId = isLink ? /\d/.test(value) : ID_NAME.test(nameOf(offer));
@@ -71,17 +80,15 @@ function affinity(offer: Offer, slot: BodyField, isSegment: boolean): number {
   const wanted = stemsOf(slot.name);
   if (subject.includes(wanted.at(-1) ?? '')) return 3;
   const isOwnId = isLink === true || owner === undefined || path.length <= (path[1] === 'data' ? 4 : 2);
+  if (isOwnId && refersTo(request, slot, source)) return 2;
   const isEcho =
     segments.includes(value) || (!isSegment && fieldsIn(source.captured).some((one) => one.name === slot.name));
   return isOwnId && !isEcho && (isSegment || wanted.length === 0) ? 1 : 0;
 }
 
 /** `earlier` are the requests before it, oldest first. Values are carried only from those that `mayRepeat`. */
-export function templateOf(
-  { captured }: Noted,
-  earlier: readonly Noted[],
-  mayRepeat: (one: Noted) => boolean,
-): Template {
+export function templateOf(request: Noted, earlier: readonly Noted[], mayRepeat: (one: Noted) => boolean): Template {
+  const { captured } = request;
   const carried: Carried[] = [];
   const carry = ({ source, path }: Offer, encode: Carried['encode']): string => {
     const placeholder = `${CARRIED}${carried.length}}`;
@@ -110,7 +117,7 @@ export function templateOf(
       text,
       [...fields, ...segments].filter(({ value }) => byValue.has(value)),
       (slot) => {
-        const scoreOf = (offer: Offer): number => affinity(offer, slot, segments.includes(slot));
+        const scoreOf = (offer: Offer): number => affinity(offer, slot, segments.includes(slot), request);
         const [best] = (byValue.get(slot.value) ?? []).toSorted(
           (a, b) => scoreOf(b) - scoreOf(a) || a.path.length - b.path.length || referenceRank(a) - referenceRank(b),
         );

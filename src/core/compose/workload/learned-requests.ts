@@ -34,8 +34,16 @@ import { fromByteString } from './shell-words.ts';
 export type Captured = Omit<TapExchange, 'response'> & { node: string; response: HttpResponse };
 export type LearnedKind = 'read' | 'write';
 export type LeftOut = 'static' | 'stream' | 'login' | 'logout' | 'unsuccessful' | 'excess';
-/** `label` is the same for requests that differ only in ids, tokens and query values. */
-export type Noted = { label: string; kind: LearnedKind | LeftOut; captured: Captured };
+type StoredRecord = { place: string; id: string };
+/** The rows that a write has added, and those to which the foreign keys of its rows refer. */
+export type StoredRecords = { created: StoredRecord[]; referenced: (StoredRecord & { column: string })[] };
+/** `label` is the same for requests that differ only in ids, tokens and query values. Only a sandbox knows the `records`. */
+export type Noted = {
+  label: string;
+  kind: LearnedKind | LeftOut;
+  captured: Captured;
+  records?: StoredRecords | undefined;
+};
 
 const CREDENTIAL = /^cookie$|auth(?!ority)|token|key|secret|session/i;
 const IDEMPOTENCY_KEY = /idempotency/i;

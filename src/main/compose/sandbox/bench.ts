@@ -26,10 +26,33 @@ export const POLL_MS = 5;
 /** An application that never falls quiet is read after this long. */
 export const BUSY_MS = 2_000;
 
+/** A call that has no response after this long may be waiting for a lock. */
+export const LOCKED_MS = 200;
+/** A request is not being served if nothing happens for this long. */
+export const STALLED_MS = 2_000;
+
 export async function untilQuiet({ gates, signal }: Bench, minMs: number, quietMs = QUIET_MS): Promise<void> {
   const startMs = Date.now();
   const isDone = (ms: number): boolean => ms >= minMs && (gates.quietMs >= quietMs || ms >= minMs + BUSY_MS);
   while (!isDone(Date.now() - startMs)) await delay(POLL_MS, undefined, { signal });
+}
+
+/**
+ * Whether nothing has happened since `sinceMs` for `idleMs`, or a call is waiting for a lock in a store. On a busy disk a commit
+ * takes as long as such a wait, so the store is asked.
+ */
+export async function hasStalled(
+  { gates, stores, setting, signal }: Bench,
+  idleMs: number,
+  sinceMs = 0,
+): Promise<boolean> {
+  const { ms, store } = gates.stallIn(setting.stores);
+  const stalledMs = Math.min(ms, Date.now() - sinceMs);
+  if (store === undefined) return stalledMs >= idleMs;
+  if (stalledMs < LOCKED_MS) return false;
+  if (stalledMs >= STALLED_MS || (await stores.mayWaitForLock(store))) return true;
+  await delay(QUIET_MS, undefined, { signal });
+  return false;
 }
 
 /** The sender of the previous request must have waited for its end. */

@@ -6,6 +6,7 @@ import { callKey, isWrite } from '#core/compose/resilience/experiments/normal-ou
 import type { ExperimentCall } from '#core/compose/resilience/recording/experiment-events.ts';
 import type { ProjectSession } from '../project/project-session.ts';
 import type { Tap } from '../tap/tap.ts';
+import type { Catalog } from './catalog.ts';
 import { withDelay, type Link } from './delays.ts';
 import { OpenTransactions } from './open-transactions.ts';
 import type { Poolers } from './poolers.ts';
@@ -48,6 +49,7 @@ export class Gates {
   readonly replication: Replication;
   readonly #session: ProjectSession;
   readonly #poolers: Poolers;
+  readonly catalog: Catalog;
   readonly #gated = new Map<string, Tap>();
   readonly #open = new Map<string, Open>();
   readonly #connections = new Map<string, number>();
@@ -58,8 +60,8 @@ export class Gates {
   readonly #issuing = new Map<string, SeenCall>();
   #activeMs = 0;
 
-  constructor(session: ProjectSession, replication: Replication, poolers: Poolers) {
-    [this.#session, this.replication, this.#poolers] = [session, replication, poolers];
+  constructor(session: ProjectSession, replication: Replication, poolers: Poolers, catalog: Catalog) {
+    [this.#session, this.replication, this.#poolers, this.catalog] = [session, replication, poolers, catalog];
   }
 
   /** Opens the gate of each container that has a new tap. Throws `fault-not-possible`. */
@@ -93,11 +95,11 @@ export class Gates {
     return isBusy || this.#transactions.isBusy(nowMs) ? 0 : nowMs - this.#activeMs;
   }
 
-  /** For how long nothing has happened, and whether a call to one of `stores` has been waiting meanwhile. */
-  stallIn(stores: readonly string[]): { ms: number; isInStore: boolean } {
+  /** For how long nothing has happened, and the one of `stores` to which a call has been waiting meanwhile. */
+  stallIn(stores: readonly string[]): { ms: number; store: string | undefined } {
     return {
       ms: Date.now() - this.#activeMs,
-      isInStore: this.#awaited.some(({ seen }) => stores.includes(seen.call.to)),
+      store: this.#awaited.find(({ seen }) => stores.includes(seen.call.to))?.seen.call.to,
     };
   }
 
@@ -124,6 +126,7 @@ export class Gates {
     if (event.type === 'issued') return void this.#issuing.get(`${callee} ${event.id}`)?.issued.push(...event.ids);
     if (event.type === 'ended') {
       this.#respondedMs.set(callee, event.atMs);
+      if (event.isInTransaction) this.#joinTransaction(`${callee} ${event.id}`);
       return this.#end(`${callee} ${event.id}`, event.hash);
     }
     const { id, peer, role, response } = event.call;
@@ -142,6 +145,7 @@ export class Gates {
     this.#poolers.add(seen.call.from, seen.call.to, event.call.protocol);
     if (this.#poolers.storeBehind(seen.call.from) === seen.call.to) return send('pass');
     seen.call.to = this.#poolers.storeBehind(seen.call.to) ?? seen.call.to;
+    Object.assign(seen.call, this.catalog.resolve(seen.call, event.call.joins));
     if (seen.call.isJob && role === 'write') this.jobs.set(callKey(seen.call), seen.call);
     const isBackground = this.background.has(callKey(seen.call));
     const isActivity = this.#transactions.add(seen.call, isBackground) || !isBackground;
@@ -164,6 +168,14 @@ export class Gates {
     Promise.resolve(this.decide(seen)).then(release, () => release('pass'));
   }
 
+  #joinTransaction(key: string): void {
+    const call = this.#open.get(key)?.seen.call;
+    if (call === undefined || !isWrite(call)) return;
+    call.isInTransaction = true;
+    this.#transactions.add(call, this.background.has(callKey(call)));
+    this.#transactions.release(call, false, Date.now());
+  }
+
   #end(key: string, hash?: string): void {
     const open = this.#open.get(key);
     if (open && hash) open.seen.call.hash = hash;
@@ -173,11 +185,11 @@ export class Gates {
   }
 
   #describe(callee: string, gated: GatedCall, atMs: number): Omit<SeenCall, 'ended' | 'issued' | 'deliver'> {
-    const { peer, callerPort, port, protocol, name, command, role, response, write, readsToo } = gated;
+    const { peer, callerPort, port, protocol, name, command, role, response, write, readsToo, isInTransaction } = gated;
     const { containers } = this.#session;
     const source = containers.find(({ container }) => container.addresses.includes(peer));
     const serviceOf = (node: string): string => this.#session.find(node)?.service || node;
-    const key = `${peer} ${callerPort} ${callee}`;
+    const key = `${peer} ${gated.session ?? callerPort} ${callee}`;
     const connection = this.#connections.get(key) ?? this.#connections.size;
     this.#connections.set(key, connection);
     const caller = source?.node ?? null;
@@ -196,6 +208,7 @@ export class Gates {
       ...(source && replicas.length > 1 && { replica: replicas.indexOf(source) }),
       ...(write && { write }),
       ...(readsToo && { readsToo }),
+      ...(isInTransaction && { isInTransaction }),
       ...((response === 'none' || protocol === 'smtp') && { isOneWay: true as const }),
       ...(caller !== null && !isServing && { isJob: true as const }),
     };

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { updated } from '#core/compose/resilience/experiments/experiments.testing.ts';
+import { Catalog } from './catalog.ts';
 import type { Gates, SeenCall } from './gates.ts';
 import { Journey } from './journey.ts';
 import { writesOf } from './learned-writes.ts';
@@ -8,7 +9,7 @@ import type { TrackedStores } from './tracked-stores.ts';
 
 test('keeps the page that preceded each write, and no static file', async () => {
   const stores = { changes: async () => [], save: async () => 0 } as unknown as TrackedStores;
-  const gates = { quietMs: Infinity } as Gates;
+  const gates = { quietMs: Infinity, catalog: new Catalog() } as Gates;
   const journey = new Journey(stores, gates, 0, () => undefined);
   const read = (target: string, body: string) =>
     journey.add(capturedOf({ target, response: { status: 200, headers: {}, body } }));
@@ -33,7 +34,7 @@ test.each([
   const row = { id: 1, state: 'open', balance: 10, title: '' };
   const seen = [first, second].flatMap((columns) => [[], [updated('orders', row, columns)]]);
   const stores = { changes: async () => seen.shift(), save: async () => 0 } as unknown as TrackedStores;
-  const gates = { quietMs: Infinity } as Gates;
+  const gates = { quietMs: Infinity, catalog: new Catalog() } as Gates;
   const journey = new Journey(stores, gates, 0, () => undefined);
   for (const id of [1, 2]) {
     await gates.decide({ isEntry: true, call: { role: 'write' }, ended: Promise.resolve() } as unknown as SeenCall);

@@ -8,7 +8,7 @@ import { columnOf } from '#core/compose/resilience/experiments/differences.ts';
 import { placeOf } from '#core/compose/resilience/experiments/encode.ts';
 import type { TimedCall } from '#core/compose/resilience/experiments/late-jobs.ts';
 import type { HttpResponse } from '#core/compose/resilience/recording/response-classifier.ts';
-import { kindOf, type Captured } from '#core/compose/workload/learned-requests.ts';
+import { kindOf, type Captured, type StoredRecords } from '#core/compose/workload/learned-requests.ts';
 import type { Gates, SeenCall } from './gates.ts';
 import type { TrackedStores } from './tracked-stores.ts';
 
@@ -23,6 +23,7 @@ export type Step = {
   captured: Captured | null;
   appended: string[];
   changed: string[];
+  records?: StoredRecords;
   /** The states that it gave to existing rows, and the numbers that it lowered. */
   transitions?: string[];
   /** The columns that it left as they were, in the rows that it updated. */
@@ -150,6 +151,7 @@ export class Journey {
 
   async #stateNow(name: string): Promise<Step> {
     const changes = await this.#stores.changes();
+    this.#gates.catalog.addChanges(changes);
     const before = { appendedBefore: appendedIn(changes), rewritten: rewrittenIn(changes) };
     return {
       name,
@@ -170,6 +172,8 @@ export class Journey {
     const changes = (await this.#stores.changes()).filter(
       ({ before, after }) => (after ?? before)?.['expires'] !== true,
     );
+    this.#gates.catalog.addChanges(changes);
+    step.records = this.#gates.catalog.recordsIn(changes);
     [step.changed, step.appended] = [placesIn(changes), appendedIn(changes)];
     [step.keptColumns, step.transitions] = [keptColumnsIn(changes), transitionsIn(changes)];
     step.rewritten = [...new Set([...(step.rewritten ?? []), ...rewrittenIn(changes)])];

@@ -4,6 +4,7 @@ import type { GateEvent } from '#protocol/call-gate.ts';
 import { Values } from '#core/compose/resilience/experiments/encode.ts';
 import { inserted } from '#core/compose/resilience/experiments/experiments.testing.ts';
 import type { Bench } from './bench.ts';
+import { Catalog } from './catalog.ts';
 import { Gates } from './gates.ts';
 import { runExperiment } from './lab.ts';
 import { Poolers } from './poolers.ts';
@@ -18,7 +19,7 @@ async function rowsAfter(onRead: (reads: number, write: () => () => void) => voi
   const tap = { gate: async (_: unknown, listener: typeof emit) => (emit = listener), decide: () => undefined };
   const taps = { listeningPorts: () => [], tapOf: async () => tap, ignoredAddresses: new Set() };
   const session = { containers: [{ node: 'db', container: { addresses: [] } }], taps, find: () => undefined };
-  const gates = new Gates(session as never, { connects: () => false } as never, new Poolers([]));
+  const gates = new Gates(session as never, { connects: () => false } as never, new Poolers([]), new Catalog());
   await gates.refresh();
   const write = () => {
     const id = (calls += 1);

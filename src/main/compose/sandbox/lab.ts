@@ -12,10 +12,22 @@ import type {
   ExperimentPlan,
 } from '#core/compose/resilience/recording/experiment-events.ts';
 import { credentialsIn } from '#core/compose/workload/response-values.ts';
-import { BUSY_MS, IDLE_MS, POLL_MS, QUIET_MS, restore, untilQuiet, type Bench } from './bench.ts';
+import {
+  BUSY_MS,
+  hasStalled,
+  IDLE_MS,
+  LOCKED_MS,
+  POLL_MS,
+  QUIET_MS,
+  restore,
+  STALLED_MS,
+  untilQuiet,
+  type Bench,
+} from './bench.ts';
+import { CrashWatch } from './crash-watch.ts';
 import type { SeenCall } from './gates.ts';
 import { Hold } from './hold.ts';
-import { redeliver } from './redelivery.ts';
+import { reachOf, redeliver, type Sender } from './redelivery.ts';
 
 type Response = Experiment['responses'][number];
 export type Timing = {
@@ -25,6 +37,8 @@ export type Timing = {
   jobsMs: number;
   /** How far the replicas are behind under `lag`. */
   lagMs: number;
+  /** The response to a second delivery without a fault. */
+  duplicateStatus?: Response['status'];
   /** Whether nothing is left of these writes after these calls. */
   areComplete?(sent: number[], calls: ExperimentCall[]): boolean;
 };
@@ -32,10 +46,6 @@ export type Timing = {
 const READ_MS = 200;
 /** The pause before a refused retry is sent again. */
 const RETRY_MS = 2_000;
-/** While the first write is held, the second waits for a lock if a store does not respond for this long. */
-const LOCKED_MS = 200;
-/** It is not being served if nothing happens for this long. */
-const STALLED_MS = 2_000;
 /** Some clients retry without end. */
 const CUTS_MAX = 12;
 const HOLD_MS_MAX = 6_000;
@@ -82,10 +92,10 @@ class Trial {
   readonly #seen: SeenCall[] = [];
   readonly #hold: Hold;
   readonly #job: Hold;
+  readonly #crashes: CrashWatch;
   #inFlight = 0;
   #isInForce: boolean;
   #hasFailed = false;
-  #hasCrashed = false;
   #writtenMs = 0;
   /** The calls of the reads that show the outcome are no part of it. */
   #isObserving = false;
@@ -93,7 +103,7 @@ class Trial {
 
   constructor(bench: Bench, plan: ExperimentPlan, timing: Timing, before: Before) {
     [this.#bench, this.#plan, this.#timing, this.#before] = [bench, plan, timing, before];
-    this.#isInForce = plan.action === undefined;
+    [this.#isInForce, this.#crashes] = [plan.action === undefined, new CrashWatch(bench.services)];
     [this.#hold, this.#job] = [new Hold(plan.action?.point), new Hold(plan.action?.job)];
   }
 
@@ -106,6 +116,7 @@ class Trial {
     const isPoll = isWrite(call) && late.polls.has(callKey(call)) && !setting.keyStores.includes(call.to);
     if (isLate || isPoll) call.isJob = true;
     if (this.#isProgress(call)) this.#writtenMs = Date.now();
+    this.#crashes.addCall(seen);
     this.#seen.push(seen);
     const { action } = this.#plan;
     if (action?.job && this.#job.later < 0) return this.#job.count(seen) ? this.#job.verdict : 'pass';
@@ -118,6 +129,7 @@ class Trial {
     if (type === 'cut-before' || type === 'kill') call.isUnserved = true;
     if (type !== 'cut-before' && type !== 'cut-after') return this.#hold.verdict;
     this.#isInForce = true;
+    this.#crashes.addCut(seen);
     return type;
   }
 
@@ -195,21 +207,25 @@ class Trial {
   }
 
   async #sendAgain(write: number): Promise<Response> {
-    const { setting, gates, signal } = this.#bench;
-    const isToStore = ({ call }: SeenCall): boolean =>
-      setting.stores.includes(call.to) && !call.isJob && !gates.background.has(callKey(call));
-    const send = (): Promise<Response> => this.#revive().then(() => this.#send(write));
-    const { response, isServed } = await redeliver(send, () => this.#seen.filter(isToStore).length, signal);
+    const { action } = this.#plan;
+    let earlier = 0;
+    const sender: Sender = {
+      send: async () => {
+        await this.#revive();
+        earlier = this.#seen.length;
+        return this.#send(write);
+      },
+      reach: () => reachOf(this.#bench, this.#seen.slice(earlier), action?.point.to),
+      // A retry that is refused is sent again while the outcome is observed.
+      isDeliberate: ({ status }) => action?.isRetried ?? status === this.#timing.duplicateStatus,
+    };
+    const { response, isServed } = await redeliver(sender, this.#bench.signal);
     this.#isInForce &&= isServed;
     return response;
   }
 
-  /** A service that the fault has crashed would refuse every request and leave every job, whatever is stored. */
   async #revive(): Promise<void> {
-    const { services } = this.#bench;
-    const exits = services.exits.length;
-    if (this.#plan.action || this.#hasFailed) await services.awaitRunning();
-    this.#hasCrashed ||= services.exits.length > exits;
+    if (this.#plan.action || this.#hasFailed) await this.#crashes.revive();
   }
 
   /** A write that fails leaves nothing by which a read could be stale. */
@@ -267,10 +283,8 @@ class Trial {
     const first = this.#send(one);
     await this.#untilReached(first, this.#job);
     const unblock = async (): Promise<void> => {
-      for (; !this.#job.isReleased; await delay(POLL_MS, undefined, { signal })) {
-        const { ms, isInStore } = gates.stallIn(setting.stores);
-        if (ms >= (isInStore ? LOCKED_MS : STALLED_MS)) this.#job.release();
-      }
+      for (; !this.#job.isReleased; await delay(POLL_MS, undefined, { signal }))
+        if (await hasStalled(this.#bench, STALLED_MS)) this.#job.release();
     };
     const endJob = async (): Promise<void> => {
       this.#job.release();
@@ -297,18 +311,17 @@ class Trial {
     Promise.race([second, ...(early ? [first] : [])])
       .then(() => (endedMs = Date.now()))
       .catch(() => undefined);
-    const mayRelease = (): boolean => {
-      const { ms, isInStore } = gates.stallIn(setting.stores);
+    const mayRelease = async (): Promise<boolean> => {
       // A job is held only until the second one has passed the same call, to stay below the worker's timeouts.
       const awaitsJob = action?.awaitsJobs || (held?.call.isJob && this.#hold.later === 0);
       const jobsMs = awaitsJob ? this.#timing.jobsMs : 0;
       const hasEnded = Date.now() >= endedMs + jobsMs;
       // A poll is no activity, so the silence before it is no stall.
       const stalledMs = STALLED_MS + (action?.awaitsJobs && endedMs < Infinity ? jobsMs : 0);
-      const limitMs = isInStore ? LOCKED_MS : hasEnded ? this.#quietMsAfter(sent.slice(1), held?.atMs) : stalledMs;
-      return Math.min(ms, Date.now() - heldMs) >= limitMs || Date.now() - heldMs >= HOLD_MS_MAX;
+      const idleMs = hasEnded ? this.#quietMsAfter(sent.slice(1), held?.atMs) : stalledMs;
+      return Date.now() - heldMs >= HOLD_MS_MAX || hasStalled(this.#bench, idleMs, heldMs);
     };
-    while (held !== null && !this.#areBothHeld && !mayRelease()) await delay(POLL_MS, undefined, { signal });
+    while (held !== null && !this.#areBothHeld && !(await mayRelease())) await delay(POLL_MS, undefined, { signal });
     const isOwn = (call: ExperimentCall): boolean => !gates.background.has(callKey(call)) && call.role !== 'setup';
     const meanwhile = this.#callsSince(held?.atMs ?? 0).filter(isOwn);
     this.#isInForce =
@@ -365,7 +378,7 @@ class Trial {
         isInForce: this.#isInForce && this.#plan.sent.every((write) => writes.isPrepared(write)),
         calls: this.#callsSince(0).filter((call) => this.#isRecorded(call)),
         changes,
-        ...(this.#hasCrashed && { hasCrashed: true }),
+        ...(this.#crashes.hasCrashed && { hasCrashed: true }),
         ...(shown && { shown }),
         ...(this.#interim && { interim: values.encode(this.#interim, { prepared }) }),
         lateMs: Math.max(0, this.#writtenMs - respondedMs),

@@ -158,8 +158,8 @@ export function writesOf(
     ...steps.filter((step) => step.captured === null || isWrite(step)),
     ...[...reads.values()].filter(({ captured }) => storingReads.includes(addressIn(captured) ?? '')),
   ]);
-  const history = all.flatMap(({ step: { captured }, label }): Noted | [] =>
-    captured ? { label, kind: 'write', captured } : [],
+  const history = all.flatMap(({ step: { captured, records }, label }): Noted | [] =>
+    captured ? { label, kind: 'write', captured, records } : [],
   );
   const whole = historyOf([...steps, ...reads.values()], history);
   const responses = [...steps, ...reads.values()].flatMap(({ captured }) => captured ?? []);

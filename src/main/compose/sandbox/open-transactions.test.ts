@@ -35,3 +35,10 @@ test('a transaction that is held, cut or abandoned is not awaited', () => {
   transactions.release(call('UPDATE crons'), true, NOW_MS);
   expect(transactions.isBusy(NOW_MS)).toBe(false);
 });
+
+test('a write that leaves a transaction open is awaited without a BEGIN', () => {
+  const [transactions, insert] = [new OpenTransactions(), call('INSERT mails', { isInTransaction: true })];
+  transactions.add(insert, false);
+  transactions.release(insert, false, NOW_MS);
+  expect([transactions.isBusy(NOW_MS), transactions.add(call('COMMIT'), true)]).toEqual([true, true]);
+});

@@ -3,7 +3,7 @@
  * so only its transaction shows that an outcome has to wait for it.
  */
 import type { ExperimentCall } from '#core/compose/resilience/recording/experiment-events.ts';
-import { endsTransaction } from '#core/compose/resilience/experiments/points.ts';
+import { endsTransaction, opensTransaction } from '#core/compose/resilience/experiments/points.ts';
 
 /** A transaction that makes no call for this long is waiting for something else, or its caller is gone. */
 const IDLE_MS = 1_000;
@@ -14,7 +14,8 @@ export class OpenTransactions {
 
   /** Returns whether the call belongs to a transaction with a write that is not background. */
   add(call: ExperimentCall, isBackground: boolean): boolean {
-    if (call.role === 'begin') this.#open.set(call.connection, { hasWritten: false, activeMs: null });
+    const isNew = call.role === 'begin' || !this.#open.has(call.connection);
+    if (isNew && opensTransaction(call)) this.#open.set(call.connection, { hasWritten: false, activeMs: null });
     const transaction = this.#open.get(call.connection);
     if (transaction === undefined) return false;
     transaction.hasWritten ||= call.role === 'write' && !isBackground;

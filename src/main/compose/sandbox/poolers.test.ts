@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import type { GateEvent } from '#protocol/call-gate.ts';
+import { Catalog } from './catalog.ts';
 import { Gates } from './gates.ts';
 import { Poolers } from './poolers.ts';
 
@@ -10,7 +11,12 @@ async function seenOf(calls: string[]): Promise<string[]> {
   const containers = ['api', 'pool', 'db', 'archive'].map((node) => ({ node, container: { addresses: [node] } }));
   const taps = { listeningPorts: () => [], tapOf, ignoredAddresses: new Set() };
   const session = { containers, taps, find: () => undefined };
-  const gates = new Gates(session as never, { connects: () => false } as never, new Poolers(['db', 'archive']));
+  const gates = new Gates(
+    session as never,
+    { connects: () => false } as never,
+    new Poolers(['db', 'archive']),
+    new Catalog(),
+  );
   await gates.refresh();
   const seen: string[] = [];
   for (let round = 0; round < 2; round += 1) {

@@ -21,8 +21,8 @@ import {
 } from '#core/compose/resilience/experiments/points.ts';
 import { lagsOf } from '#core/compose/resilience/experiments/replicas.ts';
 import { readsShowing, showsSecond } from '#core/compose/resilience/experiments/stale-reads.ts';
-import { failingInRaces, listOf } from '#core/compose/resilience/experiments/write-results.ts';
-import { message } from '#core/compose/resilience/message.ts';
+import { encryptedEdgesOf, failingInRaces, listOf } from '#core/compose/resilience/experiments/write-results.ts';
+import { message, type ResilienceMessage } from '#core/compose/resilience/message.ts';
 import type { Experiment, ExperimentPlan, WriteFault } from '#core/compose/resilience/recording/experiment-events.ts';
 import { LateJobSearch } from './late-job-search.ts';
 import { Learner } from './learner.ts';
@@ -75,12 +75,13 @@ export class Procedure {
       await begin(write);
     });
     this.#noteLateWrites(search.unexplained);
+    const encrypted = listOf(encryptedEdgesOf(experiments));
+    if (encrypted) this.#note(message('resilience.write.encrypted', { names: encrypted }));
     await replicas.stopSurplus();
     if (experiments.setting.faults.includes('pair')) await this.#checkPairs();
-    for (const names of unpreparedPairsOf(experiments))
-      record({ type: 'note', atMs: Date.now(), note: message('resilience.write.unprepared', names) });
+    for (const names of unpreparedPairsOf(experiments)) this.#note(message('resilience.write.unprepared', names));
     const request = failingInRaces(experiments).join(', ');
-    if (request) record({ type: 'note', atMs: Date.now(), note: message('resilience.write.failing', { request }) });
+    if (request) this.#note(message('resilience.write.failing', { request }));
     const canKill = (service: string): boolean => bench.services.nodesOf(service).length > 0;
     await this.#forEach((write) =>
       this.#check(write, 'kill', () => this.#interrupt(write, killsOf(experiments.normalOf(write), canKill))),
@@ -101,11 +102,15 @@ export class Procedure {
 
   /** The job of a write that was not tested is left out, because its row already says so. */
   #noteLateWrites(late: readonly TimedCall[]): void {
-    const { experiments, bench, record } = this.#context;
+    const { experiments, bench } = this.#context;
     const skippedMs = [...experiments.untested.keys()].map((write) => bench.writes.learned[write]?.sentMs ?? 0);
     const own = late.filter((one) => !skippedMs.some((sentMs) => mayFollow(sentMs, one)));
     const names = listOf(own.map(({ call }) => `${call.from}: ${call.command}`));
-    if (names) record({ type: 'note', atMs: Date.now(), note: message('resilience.write.late', { names }) });
+    if (names) this.#note(message('resilience.write.late', { names }));
+  }
+
+  #note(note: ResilienceMessage): void {
+    this.#context.record({ type: 'note', atMs: Date.now(), note });
   }
 
   get #testable(): number[] {
@@ -207,7 +212,7 @@ export class Procedure {
           names.length > 0 && message(`resilience.write.${gap}`, { request: names.join(', '), count: names.length }),
       ),
     ];
-    for (const note of notes) if (note) record({ type: 'note', atMs: Date.now(), note });
+    for (const note of notes) if (note) this.#note(note);
   }
 
   async #raceReads(write: number): Promise<void> {

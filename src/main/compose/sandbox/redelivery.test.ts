@@ -1,16 +1,31 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { redeliver } from './redelivery.ts';
 
+const DUPLICATE = 422;
+
 test.each([
-  ['until the service is available', [null, 503, 200], 0, 200, true],
-  ['once if it is refused', [409, 200], 0, 409, true],
-  ['once if it fails in the store', [500, 200], 1, 500, true],
-  ['for a limited time', [503, 503, 503, 200], 0, 503, false],
-])('delivers a request %s', async (_, statuses, callsEach, status, isServed) => {
+  ['until the service is available', [null, 503, 200], 'nothing', 200, true],
+  ['again after a client error without any call', [401, 200], 'nothing', 200, true],
+  ['again after a session lookup', [503, 400, 200], 'another store', 200, true],
+  ['once if it fails where the fault was', [500, 200], 'the fault', 500, true],
+  ['once if it is refused as a duplicate', [DUPLICATE, 200], 'another store', DUPLICATE, true],
+  ['until a lock has outlasted the wait', [409, 409, 409, 200], 'another store', 409, true],
+  ['in vain to a service that stays unavailable', [503, 503, 503, 200], 'another store', 503, false],
+  ['in vain to a service that keeps refusing without a call', [401, 401, 401, 200], 'nothing', 401, false],
+])('delivers a request %s', async (_, statuses, reached, status, isServed) => {
   let sent = 0;
   const clock = vi.spyOn(Date, 'now').mockImplementation(() => sent * 15_000);
   onTestFinished(() => clock.mockRestore());
-  const send = async () => ({ status: statuses[(sent += 1) - 1] ?? null, isAcknowledged: false });
-  const result = await redeliver(send, () => sent * callsEach, new AbortController().signal);
+  const result = await redeliver(
+    {
+      async send() {
+        const next = statuses[(sent += 1) - 1] ?? null;
+        return { status: next, isAcknowledged: next === 200 };
+      },
+      reach: () => ({ hasReachedFault: reached === 'the fault', hasReachedStore: reached !== 'nothing' }),
+      isDeliberate: (response) => response.status === DUPLICATE,
+    },
+    new AbortController().signal,
+  );
   expect([result.response.status, result.isServed]).toEqual([status, isServed]);
 });

@@ -1,25 +1,48 @@
-/** Delivers a request again after a fault, as its sender would: until the application is available. */
+/** Delivers a request again after a fault, as its sender would: until it has met what the fault left. */
 import { setTimeout as delay } from 'node:timers/promises';
+import { callKey } from '#core/compose/resilience/experiments/normal-outcome.ts';
 import type { Experiment } from '#core/compose/resilience/recording/experiment-events.ts';
+import type { Bench } from './bench.ts';
+import type { SeenCall } from './gates.ts';
 
 type Response = Experiment['responses'][number];
+/** What a delivery has called: the service at which the fault struck, and any store. */
+type Reach = { hasReachedFault: boolean; hasReachedStore: boolean };
+export type Sender = {
+  send(): Promise<Response>;
+  /** Of the latest delivery. */
+  reach(): Reach;
+  /** Whether the application responds like this on purpose, as to a duplicate. */
+  isDeliberate(response: Response): boolean;
+};
 
 /** Longer than most circuit breakers stay open. */
 const AVAILABLE_MS = 35_000;
 const PAUSE_MS = 200;
 
-/** `storeCalls` counts the calls to the stores so far. A server error without any such call has not met what the fault left. */
+export function reachOf({ gates, setting }: Bench, seen: readonly SeenCall[], faulted: string | undefined): Reach {
+  const called = seen.flatMap(({ call }) => (call.isJob || gates.background.has(callKey(call)) ? [] : call.to));
+  return {
+    hasReachedFault: called.some((service) => service === faulted),
+    hasReachedStore: called.some((service) => setting.stores.includes(service)),
+  };
+}
+
+/**
+ * An application that is still reconnecting may respond with any status, and may look up a session first. A client error from
+ * a store that outlasts the whole wait is taken for a lock that has not expired yet.
+ */
 export async function redeliver(
-  send: () => Promise<Response>,
-  storeCalls: () => number,
+  sender: Sender,
   signal: AbortSignal,
 ): Promise<{ response: Response; isServed: boolean }> {
   for (const deadlineMs = Date.now() + AVAILABLE_MS; ;) {
-    const [before, response] = [storeCalls(), await send()];
-    if ((response.status ?? 500) < 500) return { response, isServed: true };
+    const response = await sender.send();
+    if (response.isAcknowledged) return { response, isServed: true };
     // A store's tap reports reads in batches.
     await delay(PAUSE_MS, undefined, { signal });
-    const isServed = storeCalls() > before;
-    if (isServed || Date.now() > deadlineMs) return { response, isServed };
+    const { hasReachedFault, hasReachedStore } = sender.reach();
+    if (hasReachedFault || (hasReachedStore && sender.isDeliberate(response))) return { response, isServed: true };
+    if (Date.now() > deadlineMs) return { response, isServed: hasReachedStore && (response.status ?? 500) < 500 };
   }
 }

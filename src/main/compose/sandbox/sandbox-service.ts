@@ -16,6 +16,7 @@ import type { ProjectSession } from '../project/project-session.ts';
 import { awaitReady } from '../resilience/await-ready.ts';
 import type { LearningService } from '../resilience/learning-service.ts';
 import type { ResilienceOptions } from '../resilience/run-resilience.ts';
+import { Catalog } from './catalog.ts';
 import { Gates } from './gates.ts';
 import { Journey } from './journey.ts';
 import { seenIn, writesOf } from './learned-writes.ts';
@@ -73,7 +74,7 @@ export class SandboxService {
       storeLogin ?? {};
     const stores = await trackStores(session, { ...(user && { user }), ...(password && { password }) });
     const names = [...stores.stores.map(({ name }) => name), ...stores.untracked.map(({ service }) => service)];
-    const gates = new Gates(session, new Replication(session, stores), new Poolers(names));
+    const gates = new Gates(session, new Replication(session, stores), new Poolers(names), new Catalog(stores.tables));
     const publish = (): void => this.#seen.set(seenIn(journey));
     const journey = new Journey(stores, gates, await stores.save(), publish);
     this.#tracked = { stores, gates, journey };

@@ -33,3 +33,24 @@ test.each<[string, Parameters<typeof afterCrash>[0], string[]]>([
 ])('waits for a server after a crash that %s', async (_, onCheck, calls) => {
   expect(await afterCrash(onCheck)).toEqual({ calls, exits: 1, listens: true });
 });
+
+test.each([
+  ['has exited under its file watcher', ['nodemon'], ['nodes.kill']],
+  ['is only silent', ['nodemon', 'node worker.js'], []],
+  ['cannot be listed', [], []],
+])('a worker that %s', async (_, later, expected) => {
+  const listings = [['nodemon', 'node worker.js'], later];
+  const container = { state: 'running' };
+  const session = {
+    containers: [{ node: 'worker', container }],
+    taps: { listeningPorts: () => [] },
+    stores: { processesOf: async () => listings.shift() },
+    find: () => container,
+    refresh: async () => undefined,
+  };
+  const calls: string[] = [];
+  await new Services({ session, client: { call: (method: string) => calls.push(method) } } as never).endIfCrashed(
+    'worker',
+  );
+  expect(calls).toEqual(expected);
+});

@@ -20,6 +20,8 @@ export class Services {
   readonly #context: { session: ProjectSession; gates: Gates; client: Client; signal: AbortSignal };
   /** The containers that ran at first, each with its start time and whether it listened. */
   readonly #known = new Map<string, { startedAtMs: number; listens: boolean }>();
+  /** By container that does not listen, how many processes it had at first. */
+  readonly #processes = new Map<string, Promise<number>>();
   readonly #killed = new Set<string>();
   #stopped: readonly string[] = [];
 
@@ -32,6 +34,19 @@ export class Services {
           startedAtMs: container.startedAtMs,
           listens: Boolean(taps.listeningPorts(node)?.length),
         });
+    for (const [node, { listens }] of this.#known) if (!listens) this.#processes.set(node, this.#countProcesses(node));
+  }
+
+  async #countProcesses(node: string): Promise<number> {
+    return (await this.#context.session.stores.processesOf(node)).length;
+  }
+
+  /** For a container that has stopped making calls. A worker has no port that would show its exit under a file watcher. */
+  async endIfCrashed(node: string): Promise<void> {
+    const usual = await this.#processes.get(node);
+    if (usual === undefined || this.#context.session.find(node)?.state !== 'running') return;
+    const count = await this.#countProcesses(node);
+    if (count > 0 && count < usual) await this.#endUnasked(node);
   }
 
   nodesOf(service: string): string[] {
@@ -82,6 +97,11 @@ export class Services {
   async #endIdleContainer(node: string): Promise<void> {
     const { state, startedAtMs } = this.#context.session.find(node) ?? {};
     if (state !== 'running' || startedAtMs !== this.#known.get(node)?.startedAtMs || this.#killed.has(node)) return;
+    await this.#endUnasked(node);
+  }
+
+  /** Its next start counts as one after an exit that Orrery did not ask for. */
+  async #endUnasked(node: string): Promise<void> {
     await this.kill(node);
     this.#killed.delete(node);
   }

@@ -1,6 +1,6 @@
 /** Builds the journey of a smoke test by hand. */
 import type { HttpResponse } from '#core/compose/resilience/recording/response-classifier.ts';
-import type { Captured } from '#core/compose/workload/learned-requests.ts';
+import type { Captured, StoredRecords } from '#core/compose/workload/learned-requests.ts';
 import { writesOf } from './learned-writes.ts';
 
 type Exchange = { target: string; body?: object; headers?: Record<string, string>; response: HttpResponse };
@@ -13,10 +13,17 @@ export function capturedOf({ target, body, headers = {}, response }: Exchange, s
   return { ...place, method, target, body: text, headers: lines, response, status: response.status } as Captured;
 }
 
-export function lastWriteOf(exchanges: Exchange[]) {
+export function lastWriteOf(exchanges: (Exchange & { records?: StoredRecords })[]) {
   const all = exchanges.map((exchange, state) => {
-    const { target } = exchange;
-    return { name: target, state, captured: capturedOf(exchange, state), changed: [target], appended: [target] };
+    const { target, records } = exchange;
+    return {
+      name: target,
+      state,
+      ...(records && { records }),
+      captured: capturedOf(exchange, state),
+      changed: [target],
+      appended: [target],
+    };
   });
   const { POST: steps = [], GET: reads = [] } = Object.groupBy(all, ({ captured }) => captured.method);
   const write = writesOf({ steps, reads: new Map(reads.map((read) => [String(read.state), read])) }, [], []).at(-1);

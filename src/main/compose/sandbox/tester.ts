@@ -29,6 +29,10 @@ const [RECOVERY_MS, RESTART_MS] = [20_000, 90_000];
 const RETRY_MS = 200;
 const REJECTIONS_MAX = 10;
 
+/** Either request may lose a race. */
+const hasWorked = (experiment: Experiment): boolean =>
+  experiment.responses.slice(0, isRace(experiment) ? 2 : 1).some(({ isAcknowledged }) => isAcknowledged);
+
 export type Context = {
   bench: Bench;
   experiments: Experiments;
@@ -48,6 +52,8 @@ export class Tester {
   #unfinished: number | null = null;
   /** The write that has not succeeded since its last cut or kill. Its service may still be waiting to reconnect. */
   #interrupted: number | null = null;
+  /** By write, an experiment that has sent it twice in turn. */
+  readonly #duplicates = new Map<number, Experiment>();
   #slowestRecoveryMs = 0;
 
   constructor(context: Context) {
@@ -65,11 +71,14 @@ export class Tester {
         { write: unfinished, sent: [unfinished] },
         { patienceMs: () => 0, jobsMs: 0, lagMs: 0 },
       );
+    const duplicateStatus =
+      isInterruption(plan) && plan.sent.length > 1 ? await this.#duplicateStatusOf(plan.write) : null;
     const lagMs = plan.action?.type === 'lag' ? lagMsOf(experiments.normalOf(plan.write)) : 0;
     const experiment = await runExperiment(bench, plan, {
       patienceMs: patience,
       jobsMs: waitsMs,
       lagMs,
+      duplicateStatus,
       areComplete: (sent, calls) =>
         areComplete(
           sent.map((one) => experiments.normalOf(one)),
@@ -82,8 +91,20 @@ export class Tester {
     );
     this.#unfinished = !isUsedUp && bench.writes.freshCopyOf(write)?.sharesSession ? write : null;
     if (isInterruption(plan)) this.#interrupted = write;
-    else if (experiment.responses[0]?.isAcknowledged && this.#interrupted === write) this.#interrupted = null;
+    else if (hasWorked(experiment) && this.#interrupted === write) this.#interrupted = null;
     return experiment;
+  }
+
+  /** The response to a second delivery without a fault. It is not recorded, because `twice` judges that experiment. */
+  async #duplicateStatusOf(write: number): Promise<number | null> {
+    const plan = { write, sent: [write, write] };
+    const waitsMs = this.#jobsMs(plan);
+    const inTurn =
+      this.#context.experiments.like(plan)[0] ??
+      this.#duplicates.get(write) ??
+      (await this.attempt(plan, () => waitsMs, waitsMs));
+    this.#duplicates.set(write, inTurn);
+    return inTurn.responses[1]?.status ?? null;
   }
 
   /** Waits until the application has recovered from the last fault. */
@@ -122,7 +143,7 @@ export class Tester {
     const { bench, experiments } = this.#context;
     const exits = bench.services.exits.length;
     let attempt = await this.attempt(plan, patience, waitsMs);
-    if (this.#interrupted !== null && !isInterruption(plan) && !attempt.responses[0]?.isAcknowledged) {
+    if (this.#interrupted !== null && !isInterruption(plan) && !hasWorked(attempt)) {
       await this.settle();
       attempt = await this.attempt(plan, patience, waitsMs);
     }

@@ -1,17 +1,19 @@
 /** Saves, restores and compares the state of a project's stores. This writes to them, so it is only for a disposable copy. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { OrreryError } from '#protocol/errors.ts';
-import type { RowChange, TrackingAction, TrackingResult } from '#protocol/store-changes.ts';
+import type { RowChange, TrackedTable, TrackingAction, TrackingResult } from '#protocol/store-changes.ts';
 import type { Login } from '#protocol/store-client.ts';
 import type { ReadableSystem } from '#protocol/store-reading.ts';
 import type { ReadableProject } from '../store-client/readable-servers.ts';
 import { StoreDirectory, type Store } from '../store-client/store-directory.ts';
 
-/** Calls run in turn. One that fails on some store rejects with `store-call-failed`, after it has ended on the others. */
+/** Calls other than `mayWaitForLock` run in turn. One that fails on some store rejects with `store-call-failed`, after it has ended on the others. */
 export type TrackedStores = {
   stores: { name: string; system: ReadableSystem; nodes: string[] }[];
   /** The stores that were found but cannot be tracked, and why. */
   untracked: { service: string; cause: string }[];
+  /** The tables and collections at the start. */
+  tables: TrackedTable[];
   /** Names the present state. It is also allowed after a restore, so the states form a tree. */
   save(): Promise<number>;
   /** Returns to any saved state, with its sequences and auto-increments. */
@@ -20,6 +22,8 @@ export type TrackedStores = {
   changes(): Promise<RowChange[]>;
   /** Keeps each statement that writes to PostgreSQL from ending, for this long or until the next call. */
   pause(ms: number): Promise<void>;
+  /** Whether a session of this store may be waiting for a lock. Only PostgreSQL and MySQL can rule that out. */
+  mayWaitForLock(name: string): Promise<boolean>;
   /** Leaves the triggers and change logs in the stores. */
   close(): Promise<void>;
 };
@@ -43,17 +47,20 @@ async function awaitListeningPorts(project: ReadableProject): Promise<void> {
   while (!project.containers.every(isKnown) && Date.now() < deadlineMs) await delay(POLL_MS);
 }
 
-async function startAll(directory: StoreDirectory): Promise<{ tracked: Store[] } & Pick<TrackedStores, 'untracked'>> {
+async function startAll(
+  directory: StoreDirectory,
+): Promise<{ tracked: Store[] } & Pick<TrackedStores, 'untracked' | 'tables'>> {
   await directory.search();
   const untracked = [...directory.problems].map(([service, cause]) => ({ service, cause }));
   const started = directory.stores.map(async (store) => {
     const { logins } = store.primary.server;
     const result = await send(directory, store, { type: 'start', data: 'disposable', logins });
-    if (result.status === 'done') return [store];
+    if (result.status === 'done') return [{ store, tables: result.tables ?? [] }];
     untracked.push({ service: store.name, cause: result.cause });
     return [];
   });
-  return { tracked: (await Promise.all(started)).flat(), untracked };
+  const all = (await Promise.all(started)).flat();
+  return { tracked: all.map(({ store }) => store), tables: all.flatMap(({ tables }) => tables), untracked };
 }
 
 export async function trackStores(project: ReadableProject, login: Login): Promise<TrackedStores> {
@@ -61,7 +68,7 @@ export async function trackStores(project: ReadableProject, login: Login): Promi
     throw new OrreryError('store-call-failed', { reason: `${project.project.name} is not a disposable copy` });
   await awaitListeningPorts(project);
   const directory = new StoreDirectory(project, login);
-  const { tracked, untracked } = await startAll(directory).catch(async (error: unknown) => {
+  const { tracked, untracked, tables } = await startAll(directory).catch(async (error: unknown) => {
     await directory.close();
     throw error;
   });
@@ -87,6 +94,7 @@ export async function trackStores(project: ReadableProject, login: Login): Promi
       nodes: members.map(({ node }) => node),
     })),
     untracked,
+    tables,
     async save() {
       const state = (lastState += 1);
       await inTurn({ type: 'save', state });
@@ -95,6 +103,11 @@ export async function trackStores(project: ReadableProject, login: Login): Promi
     restore: (state) => inTurn({ type: 'restore', state }).then(() => undefined),
     changes: () => inTurn({ type: 'changes' }),
     pause: (ms) => inTurn({ type: 'pause', ms }).then(() => undefined),
+    async mayWaitForLock(name) {
+      const store = tracked.find((one) => one.name === name);
+      const result = store && (await send(directory, store, { type: 'locks' }));
+      return result?.status !== 'done' || result.hasLockWait !== false;
+    },
     close: () => directory.close(),
   };
 }

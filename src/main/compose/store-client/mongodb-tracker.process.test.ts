@@ -152,4 +152,19 @@ describe.for(['standalone', 'replica set'])('%s', (kind) => {
       await session.commitTransaction();
       expect(summaryOf(await tracked.changes())).toEqual(['users: 1,ann → ∅', 'users: 2,bob → ∅']);
     });
+
+  if (kind === 'replica set')
+    test('a restore aborts the transaction of a client that is gone', async () => {
+      const { shop, tracked } = await setUp();
+      const state = await tracked.save();
+      const gone = new MongoClient(`mongodb://127.0.0.1:${server.port}/?directConnection=true`);
+      const session = gone.startSession();
+      session.startTransaction();
+      await gone.db('shop').collection('users').deleteMany({}, { session });
+      // A killed client sends neither an abort nor the end of its sessions.
+      vi.spyOn(session, 'endSession').mockResolvedValue();
+      await gone.close();
+      await tracked.restore(state);
+      expect((await shop.collection('users').deleteMany()).deletedCount).toBe(2);
+    });
 });

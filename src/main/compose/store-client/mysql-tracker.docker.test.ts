@@ -126,6 +126,25 @@ describe.for(Object.entries(SERVERS))('%s', ([product, start]) => {
     return Promise.all(TABLES.map(read));
   }
 
+  test('the tables are listed with their foreign keys', async () => {
+    const { tracked } = await setUp();
+    expect(tracked.tables).toContainEqual({ store: 'db', table: 'orders', references: { user_id: 'users' } });
+  });
+
+  test('without any privilege, a wait for a row or a named lock is told from an open transaction', async () => {
+    const [{ app, tracked }, other] = [await setUp([{ user: 'app' }]), await connect()];
+    for (const [take, release] of [
+      ['BEGIN; SELECT * FROM users FOR UPDATE', 'COMMIT'],
+      [`SELECT GET_LOCK('a', 600)`, `SELECT RELEASE_LOCK('a')`],
+    ] as const) {
+      await app(take);
+      await expect.poll(() => tracked.hasLockWait()).toBe(false);
+      const waiting = other(`${take}; ${release}`);
+      await expect.poll(() => tracked.hasLockWait()).toBe(true);
+      await Promise.all([app(release), waiting]);
+    }
+  });
+
   test.for([[{ user: 'app' }, {}], [{ user: 'app' }]])(
     'with the logins %j %j, every restored state equals the saved one',
     async (logins) => {

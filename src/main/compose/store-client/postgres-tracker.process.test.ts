@@ -161,6 +161,20 @@ test('during a pause, two statements both pass their check before either commits
   expect((await results).map(({ rowCount }) => rowCount)).toEqual([1, 1]);
 });
 
+test('the tables are listed with their foreign keys', async () => {
+  const { tracked } = await setUp();
+  expect(tracked.tables).toContainEqual({ store: 'db', table: 'billing.orders', references: { user_id: 'users' } });
+});
+
+test('a wait for a lock is told from an open transaction', async () => {
+  const { app, tracked, database } = await setUp();
+  await app.query('BEGIN; SELECT FROM users FOR UPDATE');
+  expect(await tracked.hasLockWait()).toBe(false);
+  const waiting = (await connect(database)).query('SELECT FROM users FOR UPDATE');
+  await expect.poll(() => tracked.hasLockWait()).toBe(true);
+  await Promise.all([app.query('COMMIT'), waiting]);
+});
+
 test('a user who does not own the tables is refused', async () => {
   await expect(setUp(['clerk'])).rejects.toThrow("give an administrator's login");
 });

@@ -6,7 +6,9 @@ import type { Login } from '#protocol/store-client.ts';
 import type { ReadableSystem } from '#protocol/store-reading.ts';
 import type { TrackedStores } from '../sandbox/tracked-stores.ts';
 
-export type Tracked = Pick<TrackedStores, 'save' | 'restore' | 'changes' | 'pause'>;
+export type Tracked = Pick<TrackedStores, 'save' | 'restore' | 'changes' | 'pause' | 'tables'> & {
+  hasLockWait(): Promise<boolean | undefined>;
+};
 
 /** The first login is the accepted one. Like the panel, it repeats a call that has `failed`. */
 export async function track(
@@ -15,18 +17,20 @@ export async function track(
   home: string | null,
 ): Promise<Tracked> {
   const server = { node: 'db', addresses: ['127.0.0.1'], port, login };
-  const send = async (action: TrackingAction): Promise<RowChange[]> => {
+  const send = async (action: TrackingAction) => {
     const attempt = () => trackServer({ system, store: 'db', server, home, action });
     const result = await attempt().then((first) => (first.status === 'failed' ? attempt() : first));
     if (result.status !== 'done') throw new Error(result.cause);
-    return result.changes;
+    return result;
   };
-  await send({ type: 'start', data: 'disposable', logins });
+  const { tables = [] } = await send({ type: 'start', data: 'disposable', logins });
   let lastState = 0;
   return {
     save: () => send({ type: 'save', state: (lastState += 1) }).then(() => lastState),
     restore: (state) => send({ type: 'restore', state }).then(() => undefined),
-    changes: () => send({ type: 'changes' }),
+    tables,
+    hasLockWait: () => send({ type: 'locks' }).then(({ hasLockWait }) => hasLockWait),
+    changes: () => send({ type: 'changes' }).then(({ changes }) => changes),
     pause: (ms) => send({ type: 'pause', ms }).then(() => undefined),
   };
 }

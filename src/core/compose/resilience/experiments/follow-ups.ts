@@ -4,7 +4,7 @@ import { columnOf, differencesOf, volatileColumns, type Difference } from './dif
 import { placeOf } from './encode.ts';
 import { isJobRow, scopeOf, split, type Judgement } from './judge.ts';
 import { isWrite, type NormalOutcome, type UsualCall } from './normal-outcome.ts';
-import { hasJobs, holdsOf, meetsJob, tableOf } from './points.ts';
+import { hasJobs, holdsOf, meetsJob, tableOf, uses } from './points.ts';
 
 type Action = NonNullable<ExperimentPlan['action']>;
 
@@ -24,7 +24,7 @@ export function staleEditsOf(normal: NormalOutcome, later: NormalOutcome): Actio
   const [job] = followUpHoldsOf(normal, later);
   const isContested =
     normal.calls.some((call) => call.isJob && isWrite(call) && isEdited(call)) &&
-    later.calls.some((call) => !call.isJob && call.role === 'read' && isEdited(call));
+    later.calls.some((call) => !call.isJob && call.role === 'read' && [...edited].some((table) => uses(call, table)));
   if (job === undefined || !isContested) return [];
   const edit = holdsOf(later, normal).find((action) => !meetsJob(later, { action }));
   return edit ? [{ type: 'stale-edit', point: edit.point, job: job.point }] : [];

@@ -35,3 +35,19 @@ test('a poll that falls into the experiments of both writes makes no pair', () =
   notes.run({ write: 0, sent: [] }, { rows: [], calls: polls });
   expect(pairsOf(notes.experiments, [0, 1]).chosen).toEqual([]);
 });
+
+test('a join makes a pair, and one that only a view may connect comes last', () => {
+  const notes = new Notes(['a', 'b', 'c', 'd'].map((request) => ({ request, appended: [] })));
+  for (const [write, joins] of [['*'], ['t0'], ['t0'], []].entries()) {
+    const calls = [
+      call('SELECT people', { joins }),
+      ...(write === 0 ? [call('SELECT t2')] : []),
+      call(`INSERT t${write}`),
+    ];
+    notes.learn(write, { rows: [inserted(`t${write}`, { id: 1 })], calls });
+  }
+  expect(pairsOf(notes.experiments, [0, 1, 2, 3]).chosen).toEqual([
+    [0, 2],
+    [0, 1],
+  ]);
+});

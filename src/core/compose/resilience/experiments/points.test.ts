@@ -134,3 +134,37 @@ test('a first step that changes nothing does not take the place of the kill betw
   const kills = killsOf(experiments.normalOf(0), () => true);
   expect(kills.map(({ point }) => point.command)).toEqual(['INSERT orders', 'INSERT items']);
 });
+
+test('a transaction without a BEGIN of its own is tried as one that has it', () => {
+  const rest = [call('INSERT jobs', { connection: 1 }), call('SELECT orders'), call('COMMIT')];
+  const job = call('INSERT receipts', { from: 'worker', isJob: true, connection: 2 });
+  const actionsAfter = (...start: ReturnType<typeof call>[]) => {
+    const seen = { rows: [order(1), inserted('receipts', { id: 1 })], calls: [...start, ...rest, job] };
+    const normal = new Notes(WRITES).learn(0, seen).experiments.normalOf(0);
+    return [cutsOf, holdsOf, delaysOf].flatMap((actionsOf) => actionsOf(normal));
+  };
+  const explicit = actionsAfter(call('BEGIN'), call('INSERT orders'));
+  expect(explicit).toContainEqual(expect.objectContaining({ type: 'delay' }));
+  expect(actionsAfter(call('INSERT orders', { isInTransaction: true }))).toEqual(explicit);
+});
+
+test('a join adds a hold, and displaces none', () => {
+  const statements = [
+    'BEGIN',
+    'UPDATE carts',
+    'SELECT users',
+    'INSERT orders',
+    'SELECT stock',
+    'INSERT items',
+    'COMMIT',
+  ];
+  const heldWith = (joins: string[]) => {
+    const calls = statements.map((command) => call(command, command === 'SELECT users' ? { joins } : {}));
+    const { experiments } = new Notes(WRITES)
+      .learn(0, { rows: [order(1)], calls })
+      .learn(1, { rows: [deleted('stock', { id: 1 })], calls: [call('DELETE stock')] });
+    return holdsOf(experiments.normalOf(0), experiments.normalOf(1)).map(({ point }) => point.command);
+  };
+  expect(heldWith([])).toEqual(['UPDATE carts', 'INSERT items', 'COMMIT']);
+  expect(heldWith(['stock'])).toEqual(['UPDATE carts', 'INSERT orders', 'INSERT items', 'COMMIT']);
+});

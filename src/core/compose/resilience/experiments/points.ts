@@ -1,4 +1,5 @@
 /** Chooses the calls of a write at which each fault is tried. Pure. */
+import { ANY_TABLE } from '#protocol/call-gate.ts';
 import type { Experiment, ExperimentCall, ExperimentPlan, Point } from '../recording/experiment-events.ts';
 import { placeOf, sharedRowsOf } from './encode.ts';
 import { callKey, isWrite, pointKey, type NormalOutcome, type UsualCall } from './normal-outcome.ts';
@@ -7,7 +8,7 @@ type Action = NonNullable<ExperimentPlan['action']>;
 /** The write calls that become permanent together: a transaction, or a single call. */
 type Unit = { calls: UsualCall[]; last: UsualCall };
 
-const ENDS_TRANSACTION = /^(?:COMMIT|END|EXEC|ROLLBACK|DISCARD|commit)/;
+const ENDS_TRANSACTION = /^(?:COMMIT|END|EXEC|ROLLBACK|DISCARD|commit|abortTransaction)/;
 /** A call in a loop is sampled: only its first occurrences are tested. */
 const LOOP_ITEMS_MAX = 2;
 
@@ -18,6 +19,11 @@ export const createsKey = ({ command }: UsualCall): boolean =>
 export const setsExpiry = ({ command }: UsualCall): boolean => /^P?EXPIRE(?:AT)?$/.test(command ?? '');
 const isInsert = ({ command }: UsualCall): boolean => /^insert /i.test(command ?? '');
 export const tableOf = ({ command }: Pick<UsualCall, 'command'>): string => command?.split(' ').at(-1) ?? '';
+/** Whether the call may use the table, also through a join, a subquery or a view. */
+export const uses = (call: ExperimentCall, table: string): boolean =>
+  tableOf(call) === table || call.joins?.some((name) => name === table || name === ANY_TABLE) === true;
+export const opensTransaction = ({ role, isInTransaction }: ExperimentCall): boolean =>
+  role === 'begin' || isInTransaction === true;
 
 /** A hold follows the read that may be stale by then, and any other fault the write that has already been made. */
 function at(normal: NormalOutcome, type: Action['type'], call: UsualCall): Action {
@@ -39,7 +45,7 @@ const isTried = ({ nth }: UsualCall): boolean => nth < LOOP_ITEMS_MAX;
 function unitsOf({ calls }: NormalOutcome): Unit[] {
   const [units, open] = [[] as Unit[], new Map<number, UsualCall[]>()];
   for (const call of calls) {
-    if (call.role === 'begin') open.set(call.connection, open.get(call.connection) ?? []);
+    if (opensTransaction(call)) open.set(call.connection, open.get(call.connection) ?? []);
     const ends = endsTransaction(call);
     const transaction = open.get(call.connection);
     const written = [...(transaction ?? []), ...(isWrite(call) ? [call] : [])];
@@ -144,27 +150,35 @@ export const meetsJob = (normal: NormalOutcome, plan: Pick<ExperimentPlan, 'acti
  * with the first one locked, which shows a deadlock.
  */
 export function holdsOf(normal: NormalOutcome, other = normal): Action[] {
-  const changed = new Set(other.effect.map(({ table }) => table));
-  const noticed = new Set(other.calls.filter((call) => !isInsert(call)).map(tableOf));
+  const changed = [...new Set(other.effect.map(({ table }) => table))];
+  const isNoticed = (table: string): boolean =>
+    other.calls.some((call) => uses(call, table) && !(isInsert(call) && tableOf(call) === table));
   const removes = other.effect.some(({ op }) => op === 'delete');
   const isIndependent = ({ calls }: Unit): boolean =>
     other !== normal &&
     !removes &&
-    calls.every((call) => endsTransaction(call) || (isInsert(call) && !noticed.has(tableOf(call))));
-  const followsRead = (call: UsualCall, earlier: UsualCall[]): boolean =>
-    normal.calls
-      .slice(normal.calls.indexOf(earlier.at(-1) ?? call), normal.calls.indexOf(call))
-      .filter(({ role, connection }) => role === 'read' && connection === call.connection)
-      .map(tableOf)
-      .some((table) => changed.has(table) && !earlier.some((one) => tableOf(one) === table));
+    calls.every((call) => endsTransaction(call) || (isInsert(call) && !isNoticed(tableOf(call))));
+  const firstAfterRead = (calls: UsualCall[], reads: typeof uses): UsualCall | undefined =>
+    calls.find((call, index) => {
+      const earlier = calls.slice(0, index);
+      const unwritten = changed.filter((table) => !earlier.some((one) => tableOf(one) === table));
+      return normal.calls
+        .slice(normal.calls.indexOf(earlier.at(-1) ?? call), normal.calls.indexOf(call))
+        .filter(({ role, connection }) => role === 'read' && connection === call.connection && !endsTransaction(call))
+        .some((read) => unwritten.some((table) => reads(read, table)));
+    });
   const sharedRows = other === normal ? 0 : sharedRowsOf(normal.effect, other.effect);
   const delayed = new Set(delaysOf(normal).map(({ point }) => pointKey(point)));
   const looksBeforeCommit = ({ calls, last }: Unit): boolean => {
     const [first] = calls;
     const own = normal.calls.slice(0, normal.calls.indexOf(last)).filter((one) => one.connection === last.connection);
-    const start = other === normal ? own.findLastIndex(({ role }) => role === 'begin') : own.indexOf(first ?? last);
+    const begun = own.findLastIndex((call) => call.role === 'begin' || endsTransaction(call));
+    const start = other === normal ? begun : own.indexOf(first ?? last);
     const looks = (call: UsualCall): boolean =>
-      call.role !== 'setup' && call !== first && !isInsert(call) && (other === normal || changed.has(tableOf(call)));
+      call.role !== 'setup' &&
+      call !== first &&
+      !isInsert(call) &&
+      (other === normal || changed.some((table) => uses(call, table)));
     return endsTransaction(last) && (own.slice(start + 1).some(looks) || calls.some(({ readsToo }) => readsToo));
   };
   return unitsOf(normal)
@@ -173,9 +187,13 @@ export function holdsOf(normal: NormalOutcome, other = normal): Action[] {
     .flatMap((unit) => {
       const { calls, last } = unit;
       const waitsAtEnd = sharedRows === 0 && looksBeforeCommit(unit) && !delayed.has(pointKey(last));
-      const later = calls.find((call, index) => !endsTransaction(call) && followsRead(call, calls.slice(0, index)));
-      const secondLock = sharedRows > 1 && calls.filter((call) => !isInsert(call) && changed.has(tableOf(call)))[1];
-      return calls.filter((call) => [calls[0], later, secondLock, waitsAtEnd && last].includes(call) && isTried(call));
+      // A join may come first, and only decorate a row. It must not displace the hold after a read of the table itself.
+      const later = [firstAfterRead(calls, (read, table) => tableOf(read) === table), firstAfterRead(calls, uses)];
+      const secondLock =
+        sharedRows > 1 && calls.filter((call) => !isInsert(call) && changed.includes(tableOf(call)))[1];
+      return calls.filter(
+        (call) => [calls[0], ...later, secondLock, waitsAtEnd && last].includes(call) && isTried(call),
+      );
     })
     .map((call) => at(normal, 'hold', call));
 }
@@ -186,8 +204,9 @@ export function holdsOf(normal: NormalOutcome, other = normal): Action[] {
  */
 export function cursorHoldsOf(normal: NormalOutcome, background: ReadonlySet<string>): Action[] {
   const isFollowed = (call: UsualCall): boolean => {
-    const uses = normal.calls.filter((one) => one.isJob && tableOf(one) === tableOf(call));
-    return isInsert(call) && uses.some((one) => background.has(callKey(one))) && !uses.some(isWrite);
+    const [jobs, table] = [normal.calls.filter(({ isJob }) => isJob), tableOf(call)];
+    const isPolled = jobs.some((one) => uses(one, table) && background.has(callKey(one)));
+    return isInsert(call) && isPolled && !jobs.some((one) => isWrite(one) && tableOf(one) === table);
   };
   return unitsOf(normal)
     .filter(({ calls, last }) => hasJobs(normal) && !last.isJob && endsTransaction(last) && calls.some(isFollowed))
@@ -240,6 +259,7 @@ export function delaysOf(normal: NormalOutcome): Action[] {
 const mayBeCache = (normal: NormalOutcome, { last: { to } }: Unit): boolean =>
   normal.setting.keyStores.includes(to) || normal.isUnreadable(to);
 
+const addsElement = ({ command }: UsualCall): boolean => /^(?:[LR]PUSH|SADD|XADD)$/.test(command ?? '');
 const overwrites = ({ command }: UsualCall): boolean => /^(?:[HMP]*SET(?:EX)?|ZADD|PUT|POST)\b/i.test(command ?? '');
 
 /** The first commit that follows a write to a key store. If it fails, a cache may be ahead of the database. */
@@ -279,14 +299,15 @@ export const comparesReads = ({ action }: Pick<ExperimentPlan, 'action'>): boole
 
 /**
  * Where a change becomes visible, after the request has written to what may be a cache. If it writes there only afterwards,
- * its last commit is tried, which confirms that fix.
+ * its last commit is tried, which confirms that fix. A job that is queued afterwards is no such write.
  */
 export function readHoldsOf(normal: NormalOutcome): Action[] {
   const isCache = (unit: Unit): boolean => mayBeCache(normal, unit);
   const units = unitsOf(normal).filter((unit) => !unit.last.isJob && (isCache(unit) || matters(normal, unit)));
   const commits = units.filter((unit) => !isCache(unit) && isTried(unit.last));
   const late = commits.filter((unit) => [units[units.indexOf(unit) - 1]].some((one) => one && isCache(one)));
-  const chosen = late.length === 0 && units.some(isCache) ? commits.slice(-1) : late;
+  const mayClear = (unit: Unit): boolean => isCache(unit) && !unit.calls.every(addsElement);
+  const chosen = late.length === 0 && units.some(mayClear) ? commits.slice(-1) : late;
   return chosen.map((unit) => at(normal, 'read-during', unit.last));
 }
 

@@ -1,9 +1,9 @@
 /** The experiments on replicas: a database replica that lags, and a job that every replica of a service runs. Pure. */
-import type { Experiment, ExperimentCall, ExperimentPlan } from '../recording/experiment-events.ts';
+import type { Experiment, ExperimentPlan } from '../recording/experiment-events.ts';
 import { judgeSingle, type Judgement } from './judge.ts';
 import { callKey, isWrite, type NormalOutcome, type UsualCall } from './normal-outcome.ts';
 import { POLL_PERIOD_MS } from './patience.ts';
-import { hasJobs, holdsOf } from './points.ts';
+import { hasJobs, holdsOf, tableOf, uses } from './points.ts';
 
 type Action = NonNullable<ExperimentPlan['action']>;
 /** The services of a replicated store. They are the same if its members are replicas of one service. */
@@ -13,8 +13,6 @@ export type ReplicaSet = { primary: string; followers: string[] };
 const LAG_MS = 1_000;
 const LAG_MS_MAX = 10_000;
 const JOB_HOLDS_MAX = 2;
-
-const tableOf = ({ command }: ExperimentCall): string | undefined => command?.split(' ')[1];
 
 function at(type: Action['type'], { from, to, port, name, nth, command }: UsualCall, previous?: UsualCall): Action {
   return { type, point: { from, to, port, name, nth, command, previous: previous?.command ?? null } };
@@ -29,7 +27,7 @@ export function lagsOf(
   return sets.flatMap(({ primary, followers }) => {
     const writes = calls.filter((call) => isWrite(call) && call.to === primary);
     const before = (read: UsualCall): UsualCall[] => writes.filter((one) => calls.indexOf(one) < calls.indexOf(read));
-    const sourceOf = (read: UsualCall) => before(read).findLast((one) => tableOf(one) === tableOf(read));
+    const sourceOf = (read: UsualCall) => before(read).findLast((one) => uses(read, tableOf(one)));
     const reads = calls.filter(
       (call) =>
         call.role === 'read' &&

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { at, call, inserted, Notes, updated } from './experiments.testing.ts';
 import { hasJobs } from './points.ts';
-import { hasStrayCalls, mayBeTimer, recurringCalls, timersBeside, timersIn } from './stray-calls.ts';
+import { hasShorterJob, hasStrayCalls, mayBeTimer, recurringCalls, timersBeside, timersIn } from './stray-calls.ts';
 
 const WRITES = ['POST /a', 'POST /b'].map((request) => ({ request, appended: [] }));
 const job = (command: string) => call(command, { from: 'worker', isJob: true });
@@ -86,4 +86,15 @@ test('a rare timer that has fallen into both repeats is left out, except in the 
   const idle = notes.run({ write: 1, sent: [] }, FLUSHED);
   notes.record({ ...idle, ...timersBeside(notes.run({ write: 0, sent: [0] }, FLUSHED), idle, []) });
   expect(kinds()).toEqual([null, 'repeated-write']);
+});
+
+test.each([
+  ['a job that has missed its row', ['DELETE jobs'], ['UPDATE notes', 'DELETE jobs'], true],
+  ['a job that has only looked', ['SELECT notes'], ['SELECT notes', 'UPDATE notes'], true],
+  ['equal jobs', ['DELETE jobs'], ['DELETE jobs'], false],
+  ['a timer beside a poll', ['SELECT jobs'], ['SELECT jobs', 'INSERT events'], false],
+])('whether %s spoils a repeat', (_, poorer, fuller, expected) => {
+  const repeatOf = (commands: string[]) =>
+    new Notes(WRITES).run({ write: 0, sent: [0] }, { ...PLAIN, calls: commands.map(job) });
+  expect(hasShorterJob(repeatOf(poorer), repeatOf(fuller), ({ command }) => command !== 'SELECT jobs')).toBe(expected);
 });

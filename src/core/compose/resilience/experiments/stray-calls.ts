@@ -55,6 +55,21 @@ export function mayBeTimer(normal: NormalOutcome): boolean {
   );
 }
 
+/**
+ * Whether a job has run in both repeats, and has left out in `poorer` a write that it made in `fuller`. It may have overtaken
+ * its commit by chance, and that outcome must not pass for a normal one. `isOwn` leaves out the polls.
+ */
+export function hasShorterJob(
+  poorer: Experiment,
+  fuller: Experiment,
+  isOwn: (call: ExperimentCall) => boolean,
+): boolean {
+  const [made = [], all = []] = [poorer, fuller].map(({ calls }) => calls.filter((call) => call.isJob && isOwn(call)));
+  const keys = new Set(poorer.calls.map(callKey));
+  const hasRun = made.some((call) => !endsTransaction(call) && all.some((one) => callKey(one) === callKey(call)));
+  return hasRun && all.some((call) => isWrite(call) && !keys.has(callKey(call)));
+}
+
 /** The tables that the request writes itself. Its job may poll them, so nothing there is taken for a timer. */
 export const ownTablesOf = ({ calls }: Experiment): Set<string> =>
   new Set(calls.filter((call) => isWrite(call) && !call.isJob).map(tableOf));

@@ -310,6 +310,11 @@ const coverage: Texts = {
     'écritures d’arrière-plan du test de fumée non testées, car elles sont périodiques ou trop tardives : {names}',
     'escrituras en segundo plano de la prueba de humo sin probar, porque son periódicas o llegan demasiado tarde: {names}',
   ],
+  'resilience.write.encrypted': [
+    'transactions and jobs are not recognized under TLS, so their races can pass. Turn it off for the test: {names}',
+    'sous TLS, les transactions et les tâches ne sont pas reconnues, et leurs accès concurrents peuvent passer. Désactivez-le pour le test : {names}',
+    'con TLS no se reconocen las transacciones ni los trabajos, y sus carreras pueden pasar. Desactívelo para la prueba: {names}',
+  ],
   'resilience.write.failing': [
     'a server error beside a simultaneous request, which is no weak spot if the data stays right: {request}',
     'une erreur du serveur avec une requête simultanée, sans être un point faible si les données restent justes : {request}',

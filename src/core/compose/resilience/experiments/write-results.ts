@@ -108,6 +108,17 @@ export const failingInRaces = (experiments: Experiments): string[] =>
       ),
   );
 
+/** The connections to stores on which the writes' calls have no name. */
+export const encryptedEdgesOf = (experiments: Experiments): string[] =>
+  distinct(
+    experiments.setting.writes
+      .flatMap((_, write) => experiments.normalOf(write).calls)
+      .filter(
+        ({ to, role, command }) => experiments.setting.stores.includes(to) && role === 'write' && command === null,
+      )
+      .map(edgeText),
+  );
+
 /** Equal for the experiments of which one wrong outcome stands for all. A cut of another connection meets other code. */
 export function checkOf(experiments: Experiments, plan: ExperimentPlan): string {
   const fault = experiments.faultOf(plan);

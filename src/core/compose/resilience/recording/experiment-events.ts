@@ -47,12 +47,16 @@ const call = z.object({
   ...callName,
   command: text.nullable(),
   role: z.custom<GatedCall['role']>((value) => typeof value === 'string'),
-  /** Equal for the calls on one connection. */
+  /** Equal for the calls on one connection, or in one MongoDB session's transactions. */
   connection: number,
   /** Which replica made it, if its service has several. */
   replica: number.exactOptional(),
   write: z.enum(['once', 'idempotent']).exactOptional(),
   readsToo: flag,
+  /** A transaction is open after it, although no `begin` call may have come. */
+  isInTransaction: flag,
+  /** The tables that it uses beside that of its command. `*` stands for any, as in a view. */
+  joins: z.array(text).exactOptional(),
   hash: text.exactOptional(),
   /** A value from its response that the write has stored, such as the id of a charge. */
   receipt: number.exactOptional(),
