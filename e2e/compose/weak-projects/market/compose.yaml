@@ -13,7 +13,7 @@ services:
     depends_on: { replica: { condition: service_healthy } }
   worker:
     <<: *node
-    entrypoint: ['/usr/local/bin/node', '/market/worker.mjs']
+    entrypoint: ['/usr/local/bin/node', '${WORKER_FLAG:---no-watch}', '/market/worker.mjs']
     depends_on: { db: { condition: service_healthy } }
   alarms:
     <<: *node

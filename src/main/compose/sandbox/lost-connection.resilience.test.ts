@@ -18,6 +18,19 @@ test(
 );
 
 test(
+  'a worker that exits under a file watcher loses no job that is still queued',
+  { tags: ['slow', 'postgres'], timeout: RUN_LIMIT_MS },
+  async () => {
+    const market = openMarket();
+    for (const [name, value] of Object.entries({ ON_LOSS: 'exit', FIXED: '1', WORKER_FLAG: '--watch' }))
+      vi.stubEnv(name, value);
+    const report = await market.test('--faults', 'cut', '--write', 'POST /invoices', '--arrival-timeout', '30s');
+    expect(checksIn(report, 'fine')).toEqual(['POST /invoices cut']);
+    expect(JSON.stringify(report.notes)).toContain('worker exited by itself');
+  },
+);
+
+test(
   'a service that is unavailable after each cut has all of its writes tested',
   { tags: ['slow', 'postgres'], timeout: RUN_LIMIT_MS },
   async () => {
