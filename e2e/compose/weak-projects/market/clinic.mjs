@@ -1,5 +1,6 @@
-// Races whose SQL is written as ORMs and JDBC write it. With FIXED, each takes a lock before its check.
-import { add, connect, created, first, isFixed, transaction } from './database.mjs';
+// Races that the form of their SQL, or their timing, could hide. ./README.md lists them with their correct twins.
+import { setTimeout as delay } from 'node:timers/promises';
+import { add, connect, created, first, isFixed, sql, transaction } from './database.mjs';
 
 /** Adds a row for the doctor, unless `query` finds one of the other kind. */
 const exclusive = (table, query) => (body) =>
@@ -13,6 +14,14 @@ export const clinicRoutes = {
   'POST /doctors': (body) => add('insert into doctors (name) values ($1)', body.name),
   'POST /duties': exclusive('"public"."Duty"', 'select 1 from doctors join "public"."Leave" on owner_id = doctors.id'),
   'POST /leaves': exclusive('"public"."Leave"', 'SELECT 1 FROM ON_DUTY'),
+  // The request is so slow that the worker always comes first.
+  'POST /bills': () =>
+    transaction(async (run) => {
+      const invoice = await first(run('insert into invoices default values returning id'));
+      await (isFixed ? run : sql)('insert into jobs (invoice_id) values ($1)', invoice.id);
+      await delay(400);
+      return created(invoice);
+    }),
   async 'POST /surgeries'() {
     const client = await connect();
     try {

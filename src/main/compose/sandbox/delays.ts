@@ -1,8 +1,8 @@
 /** Delays traffic between containers for the time of one experiment. */
+import { randomUUID } from 'node:crypto';
 import type { TapFault } from '#protocol/tap.ts';
 import type { ProjectSession } from '../project/project-session.ts';
 
-const FAULT_ID = 'sandbox-delay';
 /** The delay expires by itself, in case an experiment never ends. */
 const LEASE_MS = 120_000;
 
@@ -23,11 +23,12 @@ export async function withDelay<Result>(
       return { tap, direction, peers: peers.flatMap((peer) => session.find(peer)?.addresses ?? []) };
     }),
   );
+  const id = `sandbox-delay-${randomUUID()}`;
   const effects = [{ kind: 'delay', delayMs, jitterMs: 0 } as const];
   try {
-    for (const { tap, ...scope } of tapped) await tap.apply({ id: FAULT_ID, ...scope, effects, forMs: LEASE_MS });
+    for (const { tap, ...scope } of tapped) await tap.apply({ id, ...scope, effects, forMs: LEASE_MS });
     return await work();
   } finally {
-    await Promise.allSettled(tapped.map(({ tap }) => tap.heal(FAULT_ID)));
+    await Promise.allSettled(tapped.map(({ tap }) => tap.heal(id)));
   }
 }

@@ -210,6 +210,7 @@ export class Gates {
       ...(readsToo && { readsToo }),
       ...(isInTransaction && { isInTransaction }),
       ...((response === 'none' || protocol === 'smtp') && { isOneWay: true as const }),
+      ...(response === 'blocking' && { isBlocking: true as const }),
       ...(caller !== null && !isServing && { isJob: true as const }),
     };
     return { call, atMs, caller, callee, callerPort, isEntry: caller === null && protocol === 'http' };

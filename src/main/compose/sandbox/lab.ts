@@ -26,6 +26,7 @@ import {
 } from './bench.ts';
 import { CrashWatch } from './crash-watch.ts';
 import type { SeenCall } from './gates.ts';
+import { withHeadStart } from './head-start.ts';
 import { Hold } from './hold.ts';
 import { reachOf, redeliver, type Sender } from './redelivery.ts';
 
@@ -197,9 +198,9 @@ class Trial {
   async #send(write: number): Promise<Response> {
     this.#inFlight += 1;
     const isRetry = this.#plan.action?.isRetried === true && this.#respondedMs.length > 0;
-    const { response, headers } = await this.#bench.writes
-      .send(write, { isRetry })
-      .finally(() => (this.#inFlight -= 1));
+    const send = () => this.#bench.writes.send(write, { isRetry }).finally(() => (this.#inFlight -= 1));
+    const mayBeOvertaken = this.#plan.action?.type === 'delay';
+    const { response, headers } = await (mayBeOvertaken ? send() : withHeadStart(this.#bench, write, send));
     this.#respondedMs.push(Date.now());
     this.#issued.push(...credentialsIn(headers));
     this.#hasFailed ||= !response.isAcknowledged;

@@ -13,7 +13,7 @@ import {
 } from '#core/compose/resilience/experiments/late-jobs.ts';
 import { callKey, isWrite, NormalOutcome } from '#core/compose/resilience/experiments/normal-outcome.ts';
 import { POLL_PERIOD_MS } from '#core/compose/resilience/experiments/patience.ts';
-import { hasJobs, tableOf } from '#core/compose/resilience/experiments/points.ts';
+import { hasJobs, overtakersOf, tableOf } from '#core/compose/resilience/experiments/points.ts';
 import {
   hasShorterJob,
   hasStrayCalls,
@@ -31,6 +31,7 @@ import type {
 } from '#core/compose/resilience/recording/experiment-events.ts';
 import { watchSlowLoops } from './background.ts';
 import type { FreshCopy } from './fresh-copies.ts';
+import { HEAD_START_MS } from './head-start.ts';
 import type { Context, Tester } from './tester.ts';
 
 /** The recording keeps every changed row of every experiment. */
@@ -60,6 +61,8 @@ export class Learner {
   readonly #awaited = new Map<number, readonly string[]>();
   /** By write, how often its repeats had different jobs. */
   readonly #unevenJobs = new Map<number, number>();
+  /** By write that has been given a head start, how long its request took before. */
+  readonly #withoutHeadStartMs = new Map<number, number>();
   #hasWatched = false;
   #longIdle: Experiment | undefined;
   /** How long a state is watched for pending jobs. A late one may wait in the state of any later write. */
@@ -73,6 +76,7 @@ export class Learner {
   async learn(write: number, drained?: Experiment): Promise<ResilienceMessage | null> {
     const { experiments, bench } = this.#context;
     const { first, mayBeLate } = await this.#firstRepeat(write);
+    if (this.#changesHeadStart(first)) return this.learn(write, drained);
     if (!this.#isRepeated(first) && (await this.#findFreshCopy(write))) return this.learn(write, drained);
     if (rejection(first)) return rejection(first);
     const { service } =
@@ -110,6 +114,25 @@ export class Learner {
       rejection(second) ??
       (changesOf(normal).length > 0 ? null : message('resilience.write.untested.nothing', { names }))
     );
+  }
+
+  /** Gives the write a head start if a worker could overtake it, and takes that back if the request waits for the worker. */
+  #changesHeadStart(repeat: Experiment): boolean {
+    const { experiments, bench } = this.#context;
+    const { write, startMs, endMs, waitedMs } = repeat;
+    const [tookMs, usualMs] = [endMs - startMs - waitedMs, this.#withoutHeadStartMs.get(write)];
+    if (usualMs !== undefined) {
+      const isSlowed = rejection(repeat) !== null || tookMs - usualMs > HEAD_START_MS / 2;
+      if (!isSlowed || bench.writes.overtakersOf(write).length === 0) return false;
+      bench.writes.setOvertakers(write, []);
+      return true;
+    }
+    const normal = new NormalOutcome(experiments.setting, [repeat], []);
+    const overtakers = overtakersOf(normal).filter((call) => !bench.gates.background.has(callKey(call)));
+    if (overtakers.length === 0 || rejection(repeat)) return false;
+    this.#withoutHeadStartMs.set(write, tookMs);
+    bench.writes.setOvertakers(write, overtakers);
+    return true;
   }
 
   /** Whether the write should be learned again, because its job has done less in one of the repeats. */

@@ -1,6 +1,6 @@
 /** The writes that experiments send, each with the state from which it starts. */
 import { setTimeout as delay } from 'node:timers/promises';
-import { HOST } from '#core/compose/resilience/edge.ts';
+import { HOST, type ServiceEdge } from '#core/compose/resilience/edge.ts';
 import type { Read } from '#core/compose/resilience/experiments/stale-reads.ts';
 import type { Experiment, ExperimentPlan } from '#core/compose/resilience/recording/experiment-events.ts';
 import { markOf } from '#core/compose/resilience/recording/reading.ts';
@@ -32,6 +32,8 @@ type Entry = {
   readBefore?: Read[];
   /** The store whose changes only its reads show. */
   hiddenStore?: string | undefined;
+  /** The connections of the workers that are kept behind it. */
+  overtakers?: readonly ServiceEdge[] | undefined;
 };
 
 const holds = ({ body, headers }: HttpResponse, text: string): boolean =>
@@ -89,11 +91,20 @@ export class Writes {
     return true;
   }
 
+  overtakersOf(write: number): readonly ServiceEdge[] {
+    return this.#entries[write]?.overtakers ?? [];
+  }
+
+  setOvertakers(write: number, overtakers: readonly ServiceEdge[]): void {
+    Object.assign(this.#entries[write] ?? {}, { overtakers });
+  }
+
   /** Adds a write that succeeds as `parent` does. Returns its number. */
   derive(parent: number, sent: ProjectRequest | FreshCopy | FollowUp, state: number): number {
     const how = sent instanceof ProjectRequest ? { request: sent } : 'of' in sent ? { followUp: sent } : { copy: sent };
-    const { successes = [], alsoNormal, hiddenStore } = this.#entries[parent] ?? {};
-    return this.#entries.push({ request: undefined, ...how, state, successes, alsoNormal, hiddenStore }) - 1;
+    const { successes = [], alsoNormal, hiddenStore, overtakers } = this.#entries[parent] ?? {};
+    const inherited = { successes, alsoNormal, hiddenStore, overtakers };
+    return this.#entries.push({ request: undefined, ...how, state, ...inherited }) - 1;
   }
 
   /** Returns the number of a write that is never sent, so that an idle experiment can start from `state`. */

@@ -2,7 +2,16 @@ import { describe, expect, test } from 'vitest';
 import type { RowChange } from '#protocol/store-changes.ts';
 import { call, deleted, inserted, Notes, updated } from './experiments.testing.ts';
 import { callKey } from './normal-outcome.ts';
-import { cursorHoldsOf, cutsOf, delaysOf, holdsAtOnceOf, holdsOf, killsOf, overlapsOf } from './points.ts';
+import {
+  cursorHoldsOf,
+  cutsOf,
+  delaysOf,
+  holdsAtOnceOf,
+  holdsOf,
+  killsOf,
+  overlapsOf,
+  overtakersOf,
+} from './points.ts';
 
 const WRITES = ['POST /a', 'POST /b'].map((request) => ({ request, appended: [] }));
 const order = (id: number) => inserted('orders', { id });
@@ -167,4 +176,29 @@ test('a join adds a hold, and displaces none', () => {
   };
   expect(heldWith([])).toEqual(['UPDATE carts', 'INSERT items', 'COMMIT']);
   expect(heldWith(['stock'])).toEqual(['UPDATE carts', 'INSERT orders', 'INSERT items', 'COMMIT']);
+});
+
+test.each([
+  ['inside the transaction', ['BEGIN', 'INSERT orders', 'RPUSH', 'COMMIT'], 'worker', ['SELECT orders']],
+  ['after the commit', ['BEGIN', 'INSERT orders', 'COMMIT', 'RPUSH'], 'worker', []],
+  ['for a thread of the same service', ['BEGIN', 'INSERT orders', 'RPUSH', 'COMMIT'], 'api', []],
+])('whether a job that is queued %s may have overtaken, although it wrote nothing', (_, commands, from, expected) => {
+  const [redis, job] = [{ to: 'redis', connection: 1 }, { from, isJob: true, connection: 2 } as const];
+  const calls = [
+    ...commands.map((command) => call(command, command === 'RPUSH' ? redis : {})),
+    call('SELECT users', job),
+    call('SELECT orders', job),
+    call('BLPOP', { ...job, ...redis }),
+  ];
+  const normal = new Notes(WRITES).learn(0, { rows: [order(1)], calls }).experiments.normalOf(0);
+  expect(overtakersOf(normal).map(({ command }) => command)).toEqual(expected);
+});
+
+test('the response to a wait for a job is cut only if that job belongs to the write', () => {
+  const worker = { from: 'worker', isJob: true } as const;
+  const wait = call('BLPOP', { ...worker, to: 'redis', connection: 1, isBlocking: true });
+  const calls = [call('RPUSH', { to: 'redis' }), wait, call('INSERT orders', worker), wait];
+  const normal = new Notes(WRITES).learn(0, { rows: [order(1)], calls }).experiments.normalOf(0);
+  const cuts = cutsOf(normal).flatMap(({ type, point }) => (point.command === 'BLPOP' ? `${type} ${point.nth}` : []));
+  expect(cuts).toEqual(['cut-before 0', 'cut-after 0', 'cut-before 1']);
 });

@@ -68,12 +68,15 @@ export function cutsOf(normal: NormalOutcome): Action[] {
     normal.setting.keyStores.includes(unit.last.to) &&
     !matters(normal, unit) &&
     !normal.effect.some(({ store }) => store === unit.last.to);
+  // The response to a worker's last wait would come in the next experiment, and take that one's job with it.
+  const staysOpen = (call: UsualCall): boolean =>
+    call.isBlocking === true && normal.calls.findLast((one) => one.from === call.from && isWrite(one)) === call;
   return unitsOf(normal).flatMap((unit, index, { [index - 1]: previous }) => {
     const { calls, last } = unit;
     if (isAside(unit)) return previous && isAside(previous) ? [] : at(normal, 'cut-before', last);
     return [
       ...calls.filter(isTried).map((call) => at(normal, 'cut-before', call)),
-      ...(isTried(last) && !last.isOneWay ? [at(normal, 'cut-after', last)] : []),
+      ...(isTried(last) && !last.isOneWay && !staysOpen(last) ? [at(normal, 'cut-after', last)] : []),
     ];
   });
 }
@@ -236,8 +239,10 @@ export function holdsAtOnceOf(normal: NormalOutcome, other = normal): Action[] {
  * The writes that a job could overtake: a commit, if the request writes elsewhere while that transaction is open, and what
  * the request stores after it has handed work over.
  */
-export function delaysOf(normal: NormalOutcome): Action[] {
-  const units = unitsOf(normal).filter((unit) => hasJobs(normal) && !unit.last.isJob && matters(normal, unit));
+function overtakableOf(normal: NormalOutcome): { call: UsualCall; unit: Unit }[] {
+  const units = unitsOf(normal).filter(
+    (unit) => !unit.last.isJob && (matters(normal, unit) || normal.isQueue(unit.last.to)),
+  );
   const indexOf = (call: UsualCall | undefined): number => normal.calls.indexOf(call as UsualCall);
   const encloses = ({ calls: [first], last }: Unit, inner: Unit): boolean =>
     indexOf(first) < indexOf(inner.last) && indexOf(inner.last) < indexOf(last);
@@ -252,8 +257,19 @@ export function delaysOf(normal: NormalOutcome): Action[] {
     // A delayed commit keeps its locks, which would make the job wait.
     const isLate = !handsOver(unit) && indexOf(first) > handedOverAt && isTried(first);
     const calls = [...(isLate ? [first] : []), ...(units.some((other) => encloses(unit, other)) ? [unit.last] : [])];
-    return calls.map((call) => at(normal, 'delay', call));
+    return calls.map((call) => ({ call, unit }));
   });
+}
+
+export const delaysOf = (normal: NormalOutcome): Action[] =>
+  hasJobs(normal) ? overtakableOf(normal).map(({ call }) => at(normal, 'delay', call)) : [];
+
+/** The calls in which another service's job uses a table of such a write. It may have found nothing there, and then done nothing. */
+export function overtakersOf(normal: NormalOutcome): UsualCall[] {
+  const written = overtakableOf(normal).flatMap(({ unit }) => unit.calls.filter((call) => !endsTransaction(call)));
+  return normal.calls.filter(
+    (job) => job.isJob && written.some((one) => one.to === job.to && one.from !== job.from && uses(job, tableOf(one))),
+  );
 }
 
 const mayBeCache = (normal: NormalOutcome, { last: { to } }: Unit): boolean =>

@@ -62,6 +62,8 @@ const call = z.object({
   receipt: number.exactOptional(),
   /** A message or a mail. Its response, if it has one, is not cut, because the sender could only send it again. */
   isOneWay: flag,
+  /** Its response may wait for the next job. */
+  isBlocking: flag,
   /** No request was waiting for its caller. */
   isJob: flag,
   isUnserved: flag,

@@ -14,7 +14,7 @@ const list: Format = (price) => JSON.stringify(price === 20 ? [] : [{ price }]);
 function staleFieldsOf(commands: string, format = json, finalStatus = 200): (string | undefined)[][] {
   const calls = commands
     .split(', ')
-    .map((one) => call(one, /^(?:DEL|SET)$/.test(one) ? { to: 'redis', connection: 1 } : {}));
+    .map((one) => call(one, /^(?:DEL|SET|RPUSH)$/.test(one) ? { to: 'redis', connection: 1 } : {}));
   const normal = { calls, rows: [updated('products', { id: 1, price: 20 }, { price: 25 })] };
   const notes = new Notes([{ request: 'PUT /products/*', appended: [] }]).learn(0, normal);
   let [views, before] = [0, null as Read[] | null];
@@ -65,6 +65,7 @@ test.each([
 
 test('a write without a cache needs no experiment', () => {
   expect(staleFieldsOf('BEGIN, UPDATE products, COMMIT')).toEqual([]);
+  expect(staleFieldsOf('BEGIN, UPDATE products, COMMIT, RPUSH')).toEqual([]);
 });
 
 test('a read that fails is not taken for an old list', () => {
