@@ -6,7 +6,10 @@ import { lastWriteOf } from './smoke-test.testing.ts';
 const NAMES = ['Order', 'items', 'users', 'auth.users', 'club.votes', 'north.sales', 'south.sales'];
 
 function catalogOf(references: Record<string, string> = {}): Catalog {
-  const catalog = new Catalog(NAMES.map((table) => ({ store: 'db', table, references })));
+  const catalog = new Catalog(
+    ['db'],
+    NAMES.map((table) => ({ store: 'db', table, references })),
+  );
   catalog.addChanges(['users', 'south.sales', 'later'].map((table) => inserted(table, { id: 1 })));
   return catalog;
 }

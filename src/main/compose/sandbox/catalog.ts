@@ -28,7 +28,9 @@ export class Catalog {
   /** By store, and by name without its schema. */
   readonly #stores = new Map<string, Map<string, Entry[]>>();
 
-  constructor(tables: readonly TrackedTable[] = []) {
+  /** A database may have no table yet. */
+  constructor(databases: readonly string[] = [], tables: readonly TrackedTable[] = []) {
+    for (const name of databases) this.#stores.set(name, new Map());
     for (const table of tables) this.#add(table);
   }
 
@@ -86,8 +88,8 @@ export class Catalog {
 
   #add(table: TrackedTable): Entry {
     const [entry, bare] = [{ ...table, hasChanged: false }, bareOf(table.table)];
-    const tables = this.#stores.get(table.store) ?? new Map<string, Entry[]>();
-    this.#stores.set(table.store, tables.set(bare, [...(tables.get(bare) ?? []), entry]));
+    const tables = this.#stores.get(table.store);
+    tables?.set(bare, [...(tables.get(bare) ?? []), entry]);
     return entry;
   }
 }

@@ -74,7 +74,13 @@ export class SandboxService {
       storeLogin ?? {};
     const stores = await trackStores(session, { ...(user && { user }), ...(password && { password }) });
     const names = [...stores.stores.map(({ name }) => name), ...stores.untracked.map(({ service }) => service)];
-    const gates = new Gates(session, new Replication(session, stores), new Poolers(names), new Catalog(stores.tables));
+    const databases = stores.stores.flatMap(({ name, system }) => (system === 'redis' ? [] : name));
+    const gates = new Gates(
+      session,
+      new Replication(session, stores),
+      new Poolers(names),
+      new Catalog(databases, stores.tables),
+    );
     const publish = (): void => this.#seen.set(seenIn(journey));
     const journey = new Journey(stores, gates, await stores.save(), publish);
     this.#tracked = { stores, gates, journey };
