@@ -56,6 +56,13 @@ test("jitter does not reorder a connection's messages", () => {
   expect(decide({ ...ALICE, peerPort: 40_001, text: 'other' }, 10, 0.1).delayMs).toBeCloseTo(20);
 });
 
+test('after a delay is healed, a message does not wait for the ones that were released early', () => {
+  const { faults, decide } = faulty([{ kind: 'delay', delayMs: 2_000, jitterMs: 0 }]);
+  expect(decide({ ...ALICE, text: 'first' }, 0).delayMs).toBe(2_000);
+  faults.heal('f');
+  expect(decide({ ...ALICE, text: 'second' }, 10).delayMs).toBe(0);
+});
+
 test('loss drops a fraction of the packets', () => {
   const { faults, decide } = faulty([{ kind: 'loss', share: 0.3 }]);
   expect(decide({ ...ALICE, text: 'a' }, 0, 0.29).action).toBe('drop');

@@ -73,6 +73,8 @@ export class Faults {
 
   heal(id: string): void {
     this.#active.delete(id);
+    // The delayed packets are released now, so later ones have nothing to wait for.
+    if (!this.list.some(({ effects }) => effects.some(({ kind }) => kind === 'delay'))) this.#releaseAtMs.clear();
   }
 
   get list(): TapFault[] {
