@@ -1,6 +1,7 @@
 /** Testing the writes of a project on a copy, from the start page to the fix. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { TEST_TIMEOUT_MS } from '../../scripts/test/timeouts.ts';
 import { expect, test } from '../fixtures.ts';
 import { docker } from '../support/docker.ts';
 import { download } from '../support/download.ts';
@@ -39,7 +40,8 @@ test('a double payment is found on a copy, and fixed @docker @postgres @resilien
     await page.getByRole('group', { name: 'Faults' }).getByRole('button', { name: 'All or none' }).click();
     for (const fault of ['Cut', 'Twice']) await page.getByRole('checkbox', { name: fault }).check();
     await press('Run the test');
-    await expect(page.getByRole('region', { name: 'Partial write' })).toBeVisible();
+    // The run begins with `compose up`, which has taken minutes while other tests kept Docker busy.
+    await expect(page.getByRole('region', { name: 'Partial write' })).toBeVisible({ timeout: TEST_TIMEOUT_MS });
     await expect(page.getByRole('heading', { name: /^2 weak spots; 2 of 2 writes tested on a copy/ })).toBeVisible();
     await expect(rowOf('order').getByRole('button')).toContainText(['Weak spot', 'Passed']);
     await rowOf('pay').getByRole('button', { name: 'Weak spot' }).click();
