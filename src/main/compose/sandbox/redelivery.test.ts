@@ -10,8 +10,8 @@ test.each([
   ['once if it fails where the fault was', [500, 200], 'the fault', 500, true],
   ['once if it is refused as a duplicate', [DUPLICATE, 200], 'another store', DUPLICATE, true],
   ['until a lock has outlasted the wait', [409, 409, 409, 200], 'another store', 409, true],
-  ['in vain to a service that stays unavailable', [503, 503, 503, 200], 'another store', 503, false],
-  ['in vain to a service that keeps refusing without a call', [401, 401, 401, 200], 'nothing', 401, false],
+  ['until the timeout if the service stays unavailable', [503, 503, 503, 200], 'another store', 503, false],
+  ['until the timeout if it is refused without a call', [401, 401, 401, 200], 'nothing', 401, false],
 ])('delivers a request %s', async (_, statuses, reached, status, isServed) => {
   let sent = 0;
   const clock = vi.spyOn(Date, 'now').mockImplementation(() => sent * 15_000);

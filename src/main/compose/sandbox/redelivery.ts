@@ -10,7 +10,7 @@ type Response = Experiment['responses'][number];
 type Reach = { hasReachedFault: boolean; hasReachedStore: boolean };
 export type Sender = {
   send(): Promise<Response>;
-  /** Of the latest delivery. */
+  /** The services that the latest delivery has called. */
   reach(): Reach;
   /** Whether the application responds like this on purpose, as to a duplicate. */
   isDeliberate(response: Response): boolean;
