@@ -66,6 +66,20 @@ test('a read passes at once, and is reported with its end', () => {
   ]);
 });
 
+test('a read of the chosen name waits for its verdict', () => {
+  const { gate, settled, urgent, send, query, calls, decide } = connect();
+  query('SELECT id FROM orders');
+  send('callee', DONE);
+  gate.heldRead = calls()[0]?.name ?? null;
+  expect(settled.get(query('SELECT id FROM users'))).toBe('pass');
+  send('callee', DONE);
+  const held = query('SELECT id FROM orders');
+  expect(settled.has(held)).toBe(false);
+  expect(urgent.at(-1)).toMatchObject({ call: { role: 'read', isHeld: true } });
+  decide('cut-before');
+  expect(settled.get(held)).toBe('cut');
+});
+
 test.each([
   ["\n  SELECT\n    current_setting('jit') AS cur, set_config('jit', 'off', false) AS new", 'setup'],
   ["SELECT set_config('role', 'editor', true)", 'setup'],

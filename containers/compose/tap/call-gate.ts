@@ -66,6 +66,8 @@ function extend({ request }: Connection, { bytes, payloadStart, payloadEnd, payl
 }
 
 export class CallGate {
+  /** The name of the reads that wait for a verdict, as writes do. */
+  heldRead: string | null = null;
   readonly #ports: GatePorts;
   readonly #salt: string;
   readonly #trackers = new CallTrackers();
@@ -165,8 +167,9 @@ export class CallGate {
       call.protocol === 'http' && call.write ? { id: call.id, text: '', next: packet.sequence } : undefined;
     extend(connection, packet);
     if (call.response !== 'none') connection.open.push(call.id);
-    this.#ports.emit({ type: 'call', atMs, call }, isStore(tracker) && call.role !== 'write');
-    if (call.role !== 'write') return 'pass';
+    const isHeld = call.isHeld ?? call.role === 'write';
+    this.#ports.emit({ type: 'call', atMs, call }, isStore(tracker) && !isHeld);
+    if (!isHeld) return 'pass';
     connection.held.push(queued);
     this.#undecided.set(call.id, connection);
     if (call.protocol === 'http' && connection.isReused) this.#trickle(call.id, queued, packet);
@@ -235,17 +238,19 @@ export class CallGate {
     const content = role === 'read' || role === 'write' ? decoded : null;
     const session = sessionOf(protocol, text);
     const joins = content ? joinedTablesOf(protocol, content, text) : [];
+    const name = this.#digestOf(position.role + position.name.replace(AGAIN, ''));
     return {
       id: (this.#lastId += 1),
       peer: packet.addressText(packet.peer),
       callerPort: packet.peerPort,
       port: packet.localPort,
       protocol,
-      name: this.#digestOf(position.role + position.name.replace(AGAIN, '')),
+      name,
       command: commands[index] ?? null,
       role,
       response: isAwaiting ? (position.isBlocking ? 'blocking' : 'prompt') : 'none',
       ...(write && { write }),
+      ...(name === this.heldRead && { isHeld: true }),
       ...(mayRead && { readsToo: true }),
       ...(content && leavesTransactionOpen(protocol, content, text) && { isInTransaction: true }),
       ...(session && { session: this.#digestOf(session) }),

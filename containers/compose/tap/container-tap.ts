@@ -61,6 +61,7 @@ class ContainerTap {
       this.#injector.setGate(command.scope, command.salt, (event, mayWait) =>
         (mayWait ? sendSoon : send)({ type: 'gated', event }),
       );
+    else if (command.type === 'hold-read') this.#injector.holdRead(command.name);
     else if (command.type === 'verdict') this.#injector.decideCall(command.id, command.verdict);
     else if (command.type === 'requests') {
       this.#traffic.log.switch(command.isOn, command.salt);

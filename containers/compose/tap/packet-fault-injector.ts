@@ -110,6 +110,10 @@ export class PacketFaultInjector {
     this.#setRules();
   }
 
+  holdRead(name: string | null): void {
+    if (this.#gate !== null) this.#gate.calls.heldRead = name;
+  }
+
   decideCall(id: number, verdict: GateVerdict): void {
     this.#gate?.calls.decide(id, verdict);
   }

@@ -25,11 +25,13 @@ export type GatedCall = {
   name: string;
   /** Such as `INSERT orders`; null if the protocol or the statement is unknown. */
   command: string | null;
-  /** `write` is every call that is not plainly something else. Only those wait for a verdict. */
+  /** `write` is every call that is not plainly something else. Those wait for a verdict. */
   role: 'login' | 'setup' | 'read' | 'begin' | 'write';
   /** `blocking`: the response may take arbitrarily long, as from an empty queue. */
   response: 'prompt' | 'blocking' | 'none';
   write?: TapWrite;
+  /** A read that waits for a verdict too, because the panel has asked for its name. */
+  isHeld?: true;
   /** A write to PostgreSQL that may depend on other rows, because it has a subquery or calls a function. */
   readsToo?: true;
   /** A transaction is open after it, although no call with the role `begin` may have come. */

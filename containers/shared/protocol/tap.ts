@@ -354,6 +354,7 @@ export type TapCommand =
   | { command: number; type: 'learn'; scope: TapLearning | null }
   /** Opens the gate for received calls; null closes it. Taps with the same `salt` give equal calls the same name. */
   | { command: number; type: 'gate'; scope: GateScope | null; salt: string }
+  | { command: number; type: 'hold-read'; name: string | null }
   | { command: number; type: 'verdict'; id: number; verdict: GateVerdict }
   /** Sets the ids of the host-network containers whose loopback connections this tap reports. */
   | { command: number; type: 'watch'; containers: readonly string[] };

@@ -1,4 +1,4 @@
-// Races that the form of their SQL, or their timing, could hide. ./README.md lists them with their correct twins.
+// Defects that the form of their SQL, their timing, or a read that normally works could hide. ./README.md lists them with their correct twins.
 import { setTimeout as delay } from 'node:timers/promises';
 import { add, connect, created, first, isFixed, sql, transaction } from './database.mjs';
 
@@ -10,7 +10,23 @@ const exclusive = (table, query) => (body) =>
     return created(await first(run(`insert into ${table} (owner_id) values ($1) returning id`, body.owner)));
   });
 
+/** The correct twin lets the error through. */
+const orNothing = (read) => (isFixed ? read : read.catch(() => undefined));
+
 export const clinicRoutes = {
+  async 'POST /patients/allergies'({ name }) {
+    const { allergies = [] } = (await orNothing(first(sql('select allergies from patients')))) ?? {};
+    await sql('update patients set allergies = $1', [...allergies, name]);
+    return [200];
+  },
+  // Correct in both: the checkup is stored without the weather.
+  async 'POST /checkups'() {
+    const weather = await fetch('http://files:8000/weather').then(
+      () => 'sunny',
+      () => 'unknown',
+    );
+    return add('insert into checkups (weather) values ($1)', weather);
+  },
   'POST /doctors': (body) => add('insert into doctors (name) values ($1)', body.name),
   'POST /duties': exclusive('"public"."Duty"', 'select 1 from doctors join "public"."Leave" on owner_id = doctors.id'),
   'POST /leaves': exclusive('"public"."Leave"', 'SELECT 1 FROM ON_DUTY'),

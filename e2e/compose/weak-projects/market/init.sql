@@ -81,3 +81,6 @@ create table "Duty" (id serial primary key, owner_id int references doctors);
 create table "Leave" (id serial primary key, owner_id int references doctors);
 create view on_duty as select owner_id from "Duty";
 create table surgeries (id serial primary key);
+create table patients (id serial primary key, allergies text[]);
+insert into patients (allergies) values ('{pollen}');
+create table checkups (id serial primary key, weather text);

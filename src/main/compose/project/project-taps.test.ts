@@ -27,6 +27,7 @@ const reporting = (reports: Tap['reports']): Promise<Tap> =>
     logRequests: () => Promise.resolve(),
     learn: () => Promise.resolve(),
     gate: () => Promise.resolve(),
+    holdRead: () => Promise.resolve(),
     decide: () => undefined,
     close: () => Promise.resolve(),
   });
@@ -117,6 +118,7 @@ test('host-network containers share one tap, which identifies both ends', async 
         logRequests: () => Promise.resolve(),
         learn: () => Promise.resolve(),
         gate: () => Promise.resolve(),
+        holdRead: () => Promise.resolve(),
         decide: () => undefined,
         close: () => Promise.resolve(),
       });

@@ -1,4 +1,4 @@
-/** Races behind qualified names, a join, a view, a foreign key, a BEGIN that shares its call, and a worker that always wins. */
+/** Defects that depend on how a driver writes its SQL, on a worker that always wins, or on a read that fails. */
 import { expect, test, vi } from 'vitest';
 import { RUN_LIMIT_MS } from '../resilience/weak-project.testing.ts';
 import { checksIn, openMarket } from './market.testing.ts';
@@ -14,3 +14,17 @@ test('finds each, and clears its fix', { tags: ['slow', 'postgres'], timeout: RU
   expect(checksIn(retest, 'weak')).toEqual([]);
   expect(checksIn(retest, 'fine')).toEqual(expect.arrayContaining(CHECKS));
 });
+
+test(
+  'finds a failed read that is taken for an empty one',
+  { tags: ['slow', 'postgres'], timeout: RUN_LIMIT_MS },
+  async () => {
+    const clinic = openMarket('patient-smoke.mjs');
+    const run = () => clinic.test('--faults', 'cut', '--arrival-timeout', '2s');
+    const report = await run();
+    expect(checksIn(report, 'weak')).toEqual(['POST /patients/allergies cut']);
+    expect(checksIn(report, 'fine')).toEqual(['POST /checkups cut']);
+    vi.stubEnv('FIXED', '1');
+    expect(checksIn(await run(), 'fine')).toEqual(['POST /patients/allergies cut', 'POST /checkups cut']);
+  },
+);

@@ -29,7 +29,7 @@ export type SeenCall = {
   /** Lets a write be served now. Its response then waits for the verdict in its place. */
   deliver(): void;
 };
-/** The verdict matters only for a write. */
+/** The verdict matters only for a write, and for the read of `holdingRead`. */
 export type Decide = (seen: SeenCall) => GateVerdict | Promise<GateVerdict>;
 
 type Open = { seen: SeenCall; sinceMs: number; isHeld: boolean; isAwaited: boolean; end(): void };
@@ -118,6 +118,15 @@ export class Gates {
     return withDelay(this.#session, links, delayMs, work);
   }
 
+  /** Runs `work` while the reads of this name wait for a verdict, as writes do. */
+  async holdingRead<Result>(name: string, work: () => Promise<Result>): Promise<Result> {
+    // A tap that has exited holds nothing.
+    const hold = (held: string | null) =>
+      Promise.allSettled([...this.#gated.values()].map((tap) => tap.holdRead(held)));
+    await hold(name);
+    return work().finally(() => hold(null));
+  }
+
   get #awaited(): Open[] {
     return [...this.#open.values()].filter(({ isHeld, isAwaited }) => isAwaited && !isHeld);
   }
@@ -129,8 +138,8 @@ export class Gates {
       if (event.isInTransaction) this.#joinTransaction(`${callee} ${event.id}`);
       return this.#end(`${callee} ${event.id}`, event.hash);
     }
-    const { id, peer, role, response } = event.call;
-    const send = (verdict: GateVerdict): void => (role === 'write' ? tap.decide(id, verdict) : undefined);
+    const { id, peer, role, response, isHeld = role === 'write' } = event.call;
+    const send = (verdict: GateVerdict): void => (isHeld ? tap.decide(id, verdict) : undefined);
     if (this.#session.taps.ignoredAddresses.has(peer)) return send('pass');
     const { promise: ended, resolve: end } = Promise.withResolvers<void>();
     const seen = {
@@ -152,7 +161,7 @@ export class Gates {
     const open = {
       seen,
       sinceMs: Date.now(),
-      isHeld: role === 'write',
+      isHeld,
       isAwaited: isActivity && response === 'prompt',
       end,
     };

@@ -24,6 +24,7 @@ import {
   untilQuiet,
   type Bench,
 } from './bench.ts';
+import { CallLog } from './call-log.ts';
 import { CrashWatch } from './crash-watch.ts';
 import type { SeenCall } from './gates.ts';
 import { withHeadStart } from './head-start.ts';
@@ -61,7 +62,10 @@ export async function runExperiment(bench: Bench, plan: ExperimentPlan, timing: 
   const trial = new Trial(bench, plan, timing, { prepared, reads });
   bench.gates.decide = (seen) => trial.decide(seen);
   try {
-    return await trial.run();
+    const { action } = plan;
+    return await (action?.type === 'cut-read'
+      ? bench.gates.holdingRead(action.point.name, () => trial.run())
+      : trial.run());
   } finally {
     bench.gates.decide = () => 'pass';
     trial.release();
@@ -90,14 +94,13 @@ class Trial {
   readonly #issued: string[] = [];
   readonly #startMs = Date.now();
   readonly #respondedMs: number[] = [];
-  readonly #seen: SeenCall[] = [];
+  readonly #log: CallLog;
   readonly #hold: Hold;
   readonly #job: Hold;
   readonly #crashes: CrashWatch;
   #inFlight = 0;
   #isInForce: boolean;
   #hasFailed = false;
-  #writtenMs = 0;
   /** The calls of the reads that show the outcome are no part of it. */
   #isObserving = false;
   #interim: RowChange[] | undefined;
@@ -105,40 +108,27 @@ class Trial {
   constructor(bench: Bench, plan: ExperimentPlan, timing: Timing, before: Before) {
     [this.#bench, this.#plan, this.#timing, this.#before] = [bench, plan, timing, before];
     [this.#isInForce, this.#crashes] = [plan.action === undefined, new CrashWatch(bench.services)];
+    this.#log = new CallLog(bench);
     [this.#hold, this.#job] = [new Hold(plan.action?.point), new Hold(plan.action?.job)];
   }
 
   decide(seen: SeenCall): GateVerdict | Promise<GateVerdict> {
-    const { services, late, setting } = this.#bench;
-    if (this.#isObserving || (seen.isEntry && !services.isOnHost)) return 'pass';
-    const isLate = seen.caller === null && this.#inFlight === 0;
-    const { call } = seen;
-    // A poll that falls into a request is no call of that request.
-    const isPoll = isWrite(call) && late.polls.has(callKey(call)) && !setting.keyStores.includes(call.to);
-    if (isLate || isPoll) call.isJob = true;
-    if (this.#isProgress(call)) this.#writtenMs = Date.now();
+    if (this.#isObserving || (seen.isEntry && !this.#bench.services.isOnHost)) return 'pass';
+    this.#log.add(seen, this.#inFlight > 0);
     this.#crashes.addCall(seen);
-    this.#seen.push(seen);
-    const { action } = this.#plan;
+    const [{ call }, { action }] = [seen, this.#plan];
     if (action?.job && this.#job.later < 0) return this.#job.count(seen) ? this.#job.verdict : 'pass';
     if (action === undefined || !this.#hold.count(seen)) return 'pass';
     if (action.type === 'cut-always') return this.#cutAgain(call);
     if (this.#hold.later > 0) return this.#areBothHeld ? this.#hold.verdict : 'pass';
     if (action.type === 'lag' || action.type === 'read-around') return ((this.#isInForce = true), 'pass');
-    const { type, holdsResponse } = action;
-    if (holdsResponse) seen.deliver();
+    const type = action.type === 'cut-read' ? 'cut-before' : action.type;
+    if (action.holdsResponse) seen.deliver();
     if (type === 'cut-before' || type === 'kill') call.isUnserved = true;
     if (type !== 'cut-before' && type !== 'cut-after') return this.#hold.verdict;
     this.#isInForce = true;
     this.#crashes.addCut(seen);
     return type;
-  }
-
-  /** A slow poll may take the write's job once. After that it would only prolong the wait. */
-  #isProgress(call: ExperimentCall): boolean {
-    const [{ gates, setting, late }, key] = [this.#bench, callKey(call)];
-    if (!isWrite(call) || gates.background.has(key) || setting.keyStores.includes(call.to)) return false;
-    return !late.polls.has(key) || !this.#seen.some((earlier) => callKey(earlier.call) === key);
   }
 
   get #areBothHeld(): boolean {
@@ -176,23 +166,10 @@ class Trial {
     return this.#observe(responses);
   }
 
-  /** In the order in which they were made. `sinceMs` is on the taps' clock. */
-  #callsSince(sinceMs: number): ExperimentCall[] {
-    const later = this.#seen.filter(({ atMs }) => atMs > sinceMs);
-    return later.toSorted((a, b) => a.atMs - b.atMs).map(({ call }) => call);
-  }
-
-  /** The reads of a plain repeat say what precedes a write, and those of a retry whether anything looks at a lock. */
-  #isRecorded(call: ExperimentCall): boolean {
-    const { action, sent } = this.#plan;
-    if (isWrite(call) || (!action && sent.length < 2)) return true;
-    return action?.isRetried === true && call.role === 'read' && this.#bench.setting.keyStores.includes(call.to);
-  }
-
   /** A call that has failed may be retried at any time. */
   #quietMsAfter(sent: number[], sinceMs = 0): number {
     const isUnharmed = (!this.#plan.action || isRace(this.#plan)) && !this.#hasFailed;
-    return isUnharmed && this.#timing.areComplete?.(sent, this.#callsSince(sinceMs)) ? IDLE_MS : QUIET_MS;
+    return isUnharmed && this.#timing.areComplete?.(sent, this.#log.since(sinceMs)) ? IDLE_MS : QUIET_MS;
   }
 
   async #send(write: number): Promise<Response> {
@@ -213,10 +190,10 @@ class Trial {
     const sender: Sender = {
       send: async () => {
         await this.#revive();
-        earlier = this.#seen.length;
+        earlier = this.#log.seen.length;
         return this.#send(write);
       },
-      reach: () => reachOf(this.#bench, this.#seen.slice(earlier), action?.point.to),
+      reach: () => reachOf(this.#bench, this.#log.seen.slice(earlier), action?.point.to),
       // A retry that is refused is sent again while the outcome is observed.
       isDeliberate: ({ status }) => action?.isRetried ?? status === this.#timing.duplicateStatus,
     };
@@ -324,7 +301,7 @@ class Trial {
     };
     while (held !== null && !this.#areBothHeld && !(await mayRelease())) await delay(POLL_MS, undefined, { signal });
     const isOwn = (call: ExperimentCall): boolean => !gates.background.has(callKey(call)) && call.role !== 'setup';
-    const meanwhile = this.#callsSince(held?.atMs ?? 0).filter(isOwn);
+    const meanwhile = this.#log.since(held?.atMs ?? 0).filter(isOwn);
     this.#isInForce =
       held !== null &&
       (endedMs < Infinity || meanwhile.some(({ to }) => to === held.call.to || setting.stores.includes(to)));
@@ -364,12 +341,12 @@ class Trial {
       await untilQuiet(this.#bench, 0, this.#quietMsAfter(this.#plan.sent));
       await this.#revive();
       const shown = await this.#shown();
-      const count = this.#seen.length;
+      const count = this.#log.seen.length;
       await gates.untilWritten(setting.stores);
       const rows = await stores.changes();
       const readBack = shown && hidden !== undefined ? asChangesOf(hidden, shown) : [];
       const changes = [...values.encode(rows, { prepared, issued: this.#issued }), ...readBack];
-      for (const { call, issued } of this.#seen) Object.assign(call, values.receiptIn(rows, issued));
+      for (const { call, issued } of this.#log.seen) Object.assign(call, values.receiptIn(rows, issued));
       const waitedMs = Date.now() - respondedMs;
       const draft: Experiment = {
         ...this.#plan,
@@ -377,17 +354,17 @@ class Trial {
         endMs: Date.now(),
         responses,
         isInForce: this.#isInForce && this.#plan.sent.every((write) => writes.isPrepared(write)),
-        calls: this.#callsSince(0).filter((call) => this.#isRecorded(call)),
+        calls: this.#log.recordedIn(this.#plan),
         changes,
         ...(this.#crashes.hasCrashed && { hasCrashed: true }),
         ...(shown && { shown }),
         ...(this.#interim && { interim: values.encode(this.#interim, { prepared }) }),
-        lateMs: Math.max(0, this.#writtenMs - respondedMs),
+        lateMs: Math.max(0, this.#log.writtenMs - respondedMs),
         waitedMs,
       };
       // A fault that has not met its call may still meet it in a job.
       const leftMs = Math.max(this.#timing.patienceMs(draft), this.#isInForce ? 0 : 2 * this.#timing.jobsMs) - waitedMs;
-      const missed = this.#seen.slice(count).filter(({ call }) => !gates.background.has(callKey(call)));
+      const missed = this.#log.seen.slice(count).filter(({ call }) => !gates.background.has(callKey(call)));
       dueMs = leftMs > 0 ? Infinity : Math.min(dueMs, waitedMs);
       const overdueMs = missed.some(({ call }) => isWrite(call)) ? waitedMs - dueMs : -leftMs;
       if (leftMs <= 0 && (missed.length === 0 || overdueMs >= BUSY_MS)) return draft;

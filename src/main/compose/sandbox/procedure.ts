@@ -1,6 +1,7 @@
 /** The order of a sandbox's experiments. The quick faults come first, so that most findings come early. */
 import { messageOf } from '#protocol/errors.ts';
 import { sharedRowsOf } from '#core/compose/resilience/experiments/encode.ts';
+import { readCutsOf } from '#core/compose/resilience/experiments/failed-reads.ts';
 import { followUpHoldsOf, staleEditsOf } from '#core/compose/resilience/experiments/follow-ups.ts';
 import { mayFollow, type TimedCall } from '#core/compose/resilience/experiments/late-jobs.ts';
 import { mayLockOut } from '#core/compose/resilience/experiments/left-locks.ts';
@@ -138,7 +139,9 @@ export class Procedure {
 
   async #cut(write: number): Promise<void> {
     const { experiments, bench } = this.#context;
-    await this.#interrupt(write, cutsOf(experiments.normalOf(write)));
+    const normal = experiments.normalOf(write);
+    const reads = readCutsOf(normal, bench.gates.background, experiments.hasIdentity(write));
+    await this.#interrupt(write, [...cutsOf(normal), ...reads]);
     if (!bench.writes.learned[write]?.reads().length) return;
     for (const action of cacheCutsOf(experiments.normalOf(write)))
       await this.#survives({ write, sent: [write], action });

@@ -62,6 +62,11 @@ export interface Tap {
    * @throws fault-not-possible, container-gone
    */
   gate(scope: GateScope | null, listener: (event: GateEvent) => void): Promise<void>;
+  /**
+   * Makes the open gate hold the reads of this name too. Null ends that.
+   * @throws container-gone
+   */
+  holdRead(name: string | null): Promise<void>;
   /** Does nothing if the tap has exited. */
   decide(id: number, verdict: GateVerdict): void;
   /**
@@ -184,6 +189,10 @@ class AttachedTap implements Tap {
     this.#onGated = listener;
     const { refusal } = await this.#send({ type: 'gate', scope, salt: SALT });
     if (refusal !== null) throw new OrreryError('fault-not-possible', { reason: refusal });
+  }
+
+  async holdRead(name: string | null): Promise<void> {
+    await this.#send({ type: 'hold-read', name });
   }
 
   decide(id: number, verdict: GateVerdict): void {

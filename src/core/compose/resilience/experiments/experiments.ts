@@ -5,6 +5,7 @@ import { LogIndex } from '../logs/log-index.ts';
 import type { ResilienceMessage } from '../message.ts';
 import type { Difference } from './differences.ts';
 import { placeOf } from './encode.ts';
+import { judgeFailedRead } from './failed-reads.ts';
 import { judgeFollowUp } from './follow-ups.ts';
 import { judgeLate, judgeRace, judgeSingle, type Judgement } from './judge.ts';
 import { judgeRetry } from './left-locks.ts';
@@ -212,6 +213,7 @@ export class Experiments {
         // Older recordings lack the flag.
         if (action && (action.isRetried ?? (sent.length > 1 && !this.hasIdentity(write))))
           return judgeRetry(normal, this.like({ write, sent })[0], experiment);
+        if (action?.type === 'cut-read') return judgeFailedRead(normal, experiment);
         return (this.isLate(write) ? judgeLate : judgeSingle)(normal, experiment);
     }
   }

@@ -26,7 +26,7 @@ export const opensTransaction = ({ role, isInTransaction }: ExperimentCall): boo
   role === 'begin' || isInTransaction === true;
 
 /** A hold follows the read that may be stale by then, and any other fault the write that has already been made. */
-function at(normal: NormalOutcome, type: Action['type'], call: UsualCall): Action {
+export function at(normal: NormalOutcome, type: Action['type'], call: UsualCall): Action {
   const { from, to, port, name, nth, command, isJob } = call;
   const earlier = normal.calls
     .slice(0, normal.calls.indexOf(call))
@@ -115,7 +115,13 @@ export function repeatedCutOf(normal: NormalOutcome, experiment: Experiment): Ac
  */
 export function messageInDoubt(normal: NormalOutcome, experiment: Experiment): UsualCall | undefined {
   const units = unitsOf(normal).filter(({ last }) => last.from === experiment.action?.point.from);
-  const index = units.findIndex(({ calls }) => calls.some((call) => isFaulted(experiment, call)));
+  const position = normal.calls.findIndex((call) => isFaulted(experiment, call));
+  // A read belongs to the unit that it leads up to.
+  const index = units.findIndex(({ calls, last }) =>
+    experiment.action?.type === 'cut-read'
+      ? normal.calls.indexOf(last) > position
+      : calls.some((call) => isFaulted(experiment, call)),
+  );
   return [units[index - 1]?.last].find((call) => call?.isOneWay);
 }
 

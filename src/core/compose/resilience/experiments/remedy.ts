@@ -2,6 +2,7 @@
 import type { Experiment } from '../recording/experiment-events.ts';
 import { sharedRowsOf } from './encode.ts';
 import type { Experiments } from './experiments.ts';
+import { goesOnWithoutRead } from './failed-reads.ts';
 import { unservedIn } from './judge.ts';
 import { lastingCallIn } from './lasting-calls.ts';
 import { callKey, isWrite } from './normal-outcome.ts';
@@ -53,6 +54,7 @@ export function remedyOf(experiments: Experiments, experiment: Experiment, sight
   if (trigger) return trigger === 'delay' ? 'commit' : trigger;
   if (kind === 'race') return raceRemedyOf(experiments, experiment, sighting);
   if (kind === 'repeated-write' && isInJob) return 'step';
+  if (goesOnWithoutRead(normal, experiment)) return 'fallback';
   if (kind === 'repeated-write') return !action || (sent.length > 1 && !isRace(experiment)) ? 'delivery' : 'retry';
   const isInMemoryOf = (service?: string): boolean =>
     normal.calls.some(({ from, isJob }) => !isJob && from === service) && !storesJob(experiments, write, service);

@@ -36,6 +36,11 @@ const findings: Texts = {
     '{request} modifie {places} plusieurs fois',
     '{request} cambia {places} más de una vez',
   ],
+  'resilience.write.seen.fallback': [
+    '{request} responds with {status} although a read has failed, and leaves wrong data in {places}',
+    '{request} répond {status} alors qu’une lecture a échoué, et laisse des données fausses dans {places}',
+    '{request} responde {status} aunque una lectura ha fallado, y deja datos erróneos en {places}',
+  ],
   'resilience.write.seen.twice': [
     'Two {request} at once get {status}, and leave {places} differently than when sent in turn',
     'Deux {request} simultanées reçoivent {status} et laissent {places} autrement que l’une après l’autre',
@@ -83,6 +88,11 @@ const findings: Texts = {
       '{edge} se corta antes de {command} y antes de cada reintento',
     ]),
   ),
+  'resilience.write.when.repeat': [
+    'the request is delivered again, and {edge} is then cut before {command}',
+    'la requête est livrée de nouveau, puis {edge} est coupée avant {command}',
+    'la petición se entrega de nuevo, y entonces {edge} se corta antes de {command}',
+  ],
   'resilience.write.when.kill': again(
     after([
       '{service} is killed before {command}',

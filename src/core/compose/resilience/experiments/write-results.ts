@@ -206,7 +206,11 @@ const commandOf = ({ command, to }: Point): string => command ?? `a call to ${to
 function whenOf({ action, sent }: Experiment): ResilienceMessage {
   if (action === undefined) return message(`resilience.write.when.${sent.length > 1 ? 'again' : 'late'}`);
   const { from, previous } = action.point;
-  const variant = (action.isAtOnce && 'at-once') ?? (action.holdsResponse && 'late-response') ?? action.type;
+  const variant =
+    (action.isAtOnce && 'at-once') ??
+    (action.holdsResponse && 'late-response') ??
+    (action.isInRepeat && 'repeat') ??
+    (action.type === 'cut-read' ? 'cut-before' : action.type);
   return message(`resilience.write.when.${variant}`, {
     edge: edgeText(action.point),
     service: from,

@@ -6,7 +6,7 @@ import type { WriteFault } from '../recording/experiment-events.ts';
 import type { WeaknessKind } from '../weakness-kind.ts';
 import type { Difference } from './differences.ts';
 
-/** The defects that are a kind of their own, whichever tables they damage. All but the last three are named after their experiment. */
+/** The defects that are a kind of their own, whichever tables they damage. All but the last four are named after their experiment. */
 export const TRIGGERS = [
   'delay',
   'lag',
@@ -18,6 +18,7 @@ export const TRIGGERS = [
   'rolled-back',
   'left-key',
   'left-row',
+  'fallback',
 ] as const;
 
 /** What tells one defect from another. */

@@ -27,6 +27,7 @@ const cell = z.object({
   isLabel: flag,
   /** It holds a timestamp, or a number that could be one. */
   isTime: flag,
+  isZero: flag,
 });
 export type ChangedCell = z.infer<typeof cell>;
 
@@ -94,6 +95,7 @@ const plan = z.object({
         'cut-before',
         'cut-after',
         'cut-always',
+        'cut-read',
         'kill',
         'hold',
         'overlap',
@@ -113,6 +115,8 @@ const plan = z.object({
       awaitsJobs: flag,
       /** For a cut or a kill: the second write is sent again for as long as it is refused. */
       isRetried: flag,
+      /** For `cut-read`: the call is one of the second delivery. */
+      isInRepeat: flag,
       /** For a cut: the smoke test's reads run before and after the write. */
       hasReads: flag,
       /** For `write-during`: the call is the commit, and only its response waits. */

@@ -15,8 +15,8 @@ function whyNotFixed(
   { kind, places, trigger }: Cause,
 ): ResilienceMessage | null {
   if (cell.state === 'unclear' || (cell.state === 'none' && cell.fault !== 'kill')) return cell.said[0] ?? null;
-  // A lock is no part of the normal outcome.
-  if (trigger === 'left-key' || trigger === 'left-row') return null;
+  // A lock is no part of the normal outcome, nor need the table of a failed read be.
+  if (trigger === 'left-key' || trigger === 'left-row' || trigger === 'fallback') return null;
   const gone = places.filter((place) => ![...changes, ...(kind === 'race' ? raced : [])].includes(place));
   return gone.length > 0 ? message('resilience.write.unconfirmed.places', { names: gone.join(', ') }) : null;
 }

@@ -3,6 +3,11 @@ import type { Text } from '../../../shared/texts.ts';
 import type { ResilienceMessage } from '../message.ts';
 
 export const writeRemedies: Record<ResilienceMessage['text'], Text> = {
+  'resilience.write.fix.fallback': [
+    'The code goes on without the result of that read. Tell an error from an empty result, and then retry, or fail the request or job.',
+    'Le code continue sans le résultat de cette lecture. Distinguez une erreur d’un résultat vide, puis réessayez, ou faites échouer la requête ou la tâche.',
+    'El código continúa sin el resultado de esa lectura. Distinga un error de un resultado vacío, y entonces reintente, o haga fallar la petición o el trabajo.',
+  ],
   'resilience.write.fix.error': [
     'Check the result of each write and of the COMMIT, and fail the request if one has failed.',
     'Vérifiez le résultat de chaque écriture et du COMMIT, et faites échouer la requête si l’un a échoué.',

@@ -1,0 +1,82 @@
+import { expect, test } from 'vitest';
+import type { RowChange } from '#protocol/store-changes.ts';
+import type { ExperimentCall } from '../recording/experiment-events.ts';
+import { at, call, deleted, inserted, Notes, updated } from './experiments.testing.ts';
+import { readCutsOf } from './failed-reads.ts';
+import { messageInDoubt } from './points.ts';
+
+const read = (command: string, to: string) => call(command, { to, role: 'read' });
+const JOB = { from: 'worker', isJob: true, connection: 1 } as const;
+const learned = (calls: ExperimentCall[], rows: RowChange[], hasIdentity = false) =>
+  new Notes([{ request: 'POST /', appended: [], ...(hasIdentity && { hasIdentity }) }]).learn(0, { calls, rows });
+const cutsIn = (notes: Notes, background: string[] = [], isDeliveredAgain = false) =>
+  readCutsOf(notes.experiments.normalOf(0), new Set(background), isDeliveredAgain).map(
+    ({ point }) => `${point.command} ${point.nth}`,
+  );
+
+test('cuts the three reads on which a write most likely depends', () => {
+  const reads = ['orders', 'users', 'roles', 'plans'].map((table) => call(`SELECT ${table}`));
+  const calls = [read('GET /price', 'catalog'), ...reads, read('GET', 'redis'), call('INSERT orders')];
+  expect(cutsIn(learned(calls, [inserted('orders', { id: 1 })]))).toEqual([
+    'GET /price 0',
+    'SELECT orders 0',
+    'SELECT plans 0',
+  ]);
+});
+
+test('leaves out polls, reads inside a transaction, and those after the last write', () => {
+  const calls = [
+    ...['BEGIN', 'SELECT users', 'INSERT orders', 'COMMIT', 'SELECT orders'].map((command) => call(command)),
+    ...['SELECT jobs', 'SELECT videos', 'UPDATE videos'].map((command) => call(command, JOB)),
+  ];
+  expect(cutsIn(learned(calls, []), ['worker db 1 SELECT jobs'])).toEqual(['SELECT videos 0']);
+});
+
+test('cuts the check of a second delivery too', () => {
+  const notes = learned([call('SELECT events'), call('INSERT events')], [], true);
+  expect(cutsIn(notes, [], true)).toEqual(['SELECT events 0', 'SELECT events 1']);
+});
+
+const order = { id: 7, cents: 950, customer_id: 3, country: 'France', tries: 1 };
+const profile = (settings: string) => updated('profiles', { id: 1, settings: '{a}' }, { settings });
+const NORMAL = [inserted('orders', order), profile('{a,b}')];
+const withOrder = (changed: object) => [inserted('orders', { ...order, ...changed }), profile('{a,b}')];
+
+function kindOf(rows: RowChange[], { status = 200, isRetried = false, job = {} } = {}) {
+  const [lookup, writes] = [call('SELECT customers', job), [call('INSERT orders', job), call('UPDATE profiles', job)]];
+  const notes = learned([lookup, ...writes], NORMAL);
+  // A row with fewer columns is stored by another statement.
+  const made = writes.map((one) => (isRetried ? one : { ...one, name: 'other' }));
+  const calls = [{ ...lookup, isUnserved: true as const }, ...(isRetried ? [lookup] : []), ...made];
+  const plan = { write: 0, sent: [0], action: at('cut-read', lookup) };
+  return notes.experiments.judge(notes.run(plan, { rows, calls, statuses: [status] })).kind;
+}
+
+test.each<[string, RowChange[], string | null]>([
+  ['an overwritten value', [inserted('orders', order), profile('{b}')], 'false-success'],
+  ['a second row where one was looked up', [...NORMAL, inserted('customers', { id: 4 })], 'false-success'],
+  ['a deletion', [...NORMAL, deleted('items', { id: 2 })], 'false-success'],
+  ['a zero', withOrder({ cents: 0 }), 'false-success'],
+  ['a lost reference', withOrder({ customer_id: null }), 'false-success'],
+  ['a skipped step', [inserted('orders', order)], 'lost-work'],
+  ['the normal rows', NORMAL, null],
+  ['an empty detail', withOrder({ country: null }), null],
+  ['an unknown detail', withOrder({ country: 'unknown' }), null],
+  ['a row in a log of errors', [...NORMAL, inserted('errors', { id: 1 })], null],
+])('a success without its read that leaves %s', (_, rows, kind) => expect(kindOf(rows)).toBe(kind));
+
+test('a clean failure is right, and so is a retry that counts its attempts', () => {
+  expect(kindOf([], { status: 500 })).toBeNull();
+  expect(kindOf(withOrder({ tries: 0 }), { isRetried: true })).toBeNull();
+});
+
+test('a job must not give up after one failed read', () => {
+  expect(kindOf(withOrder({ country: 'failed' }), { job: JOB })).toBe('lost-work');
+});
+
+test('a mail just before a failed read may come twice', () => {
+  const [mail, lookup] = [call('message', { ...JOB, to: 'smtp', isOneWay: true }), call('SELECT users', JOB)];
+  const notes = learned([mail, lookup, call('UPDATE users', JOB)], []);
+  const experiment = notes.run({ write: 0, sent: [0], action: at('cut-read', lookup) }, { rows: [] });
+  expect(messageInDoubt(notes.experiments.normalOf(0), experiment)?.command).toBe('message');
+});

@@ -1,0 +1,92 @@
+/** Finds the writes that take a failed read for an empty result, and go on. Pure. */
+import { isKeyName } from '#protocol/store-reading.ts';
+import type { Experiment, ExperimentPlan } from '../recording/experiment-events.ts';
+import type { Difference } from './differences.ts';
+import { isJobRow, isOtherState, judgeSingle, split, type Judgement } from './judge.ts';
+import { callKey, isWrite, type NormalOutcome, type UsualCall } from './normal-outcome.ts';
+import { at, endsTransaction, meetsJob, occurrencesOf, opensTransaction, tableOf } from './points.ts';
+
+type Action = NonNullable<ExperimentPlan['action']>;
+
+/** A request may make dozens of reads, and each cut is an experiment. */
+const READS_MAX = 3;
+
+/** A cut inside a transaction also fails its next write, which has a cut of its own. */
+function outsideTransactions(calls: readonly UsualCall[]): UsualCall[] {
+  const open = new Set<number>();
+  return calls.filter((call) => {
+    if (opensTransaction(call)) open.add(call.connection);
+    return endsTransaction(call) ? (open.delete(call.connection), false) : !open.has(call.connection);
+  });
+}
+
+/**
+ * The reads on which a later write most likely depends, of the request and of its jobs: those of another service, then those
+ * of what it changes, then those that come just before a write. `background` has the key of each poll.
+ */
+function decisiveReadsOf(normal: NormalOutcome, background: ReadonlySet<string>): UsualCall[] {
+  const { calls, effect, repeats, setting } = normal;
+  const isUsual = (read: UsualCall): boolean =>
+    !background.has(callKey(read)) &&
+    repeats.slice(0, 2).every((repeat) => repeat.calls.some((call) => callKey(call) === callKey(read)));
+  const rankOf = (read: UsualCall): number => {
+    if (!setting.stores.includes(read.to)) return 0;
+    const isKey = setting.keyStores.includes(read.to);
+    if (effect.some(({ store, table }) => store === read.to && (isKey || table === tableOf(read)))) return 1;
+    return isKey ? 3 : 2;
+  };
+  const reads = outsideTransactions(calls)
+    .filter((call) => call.role === 'read' && call.nth === 0 && isUsual(call))
+    .map((read) => ({
+      read,
+      distance: calls.slice(calls.indexOf(read)).findIndex((call) => isWrite(call) && call.from === read.from),
+    }))
+    .filter(({ distance }) => distance > 0)
+    .toSorted((a, b) => rankOf(a.read) - rankOf(b.read) || a.distance - b.distance)
+    .map(({ read }) => read);
+  return [...Map.groupBy(reads, ({ isJob }) => isJob).values()].flatMap((same) => same.slice(0, READS_MAX));
+}
+
+/** `isDeliveredAgain`: the check for a duplicate finds nothing in the first delivery anyway, so the second one's reads fail too. */
+export function readCutsOf(
+  normal: NormalOutcome,
+  background: ReadonlySet<string>,
+  isDeliveredAgain: boolean,
+): Action[] {
+  return decisiveReadsOf(normal, background).flatMap((read) => {
+    const action = at(normal, 'cut-read', read);
+    const nth = normal.calls.filter((call) => callKey(call) === callKey(read)).length;
+    const mayCheck = isDeliveredAgain && !read.isJob && normal.setting.stores.includes(read.to);
+    return mayCheck ? [action, { ...action, point: { ...action.point, nth }, isInRepeat: true }] : action;
+  });
+}
+
+/** Whether the write has succeeded without the read that was cut. Every delivery needs its own. */
+export function goesOnWithoutRead(normal: NormalOutcome, experiment: Experiment): boolean {
+  const { action, calls, responses } = experiment;
+  if (action?.type !== 'cut-read' || !responses[action.isInRepeat ? 1 : 0]?.isAcknowledged) return false;
+  const served = calls.filter(({ isUnserved }) => !isUnserved);
+  return occurrencesOf(experiment, served) < responses.length * occurrencesOf(experiment, normal.calls);
+}
+
+/**
+ * An empty result shows as a deletion, a second row where one was looked up, an overwritten value, a zero, or a lost
+ * reference. A new row may lack what only decorates it, or say that this is unknown.
+ */
+export function judgeFailedRead(normal: NormalOutcome, experiment: Experiment): Judgement {
+  const usual = judgeSingle(normal, experiment);
+  const { action } = experiment;
+  if (!action || action.isInRepeat || !goesOnWithoutRead(normal, experiment)) return usual;
+  const isDamage = (one: Difference): boolean => {
+    if (normal.isQueue(one.store) || isJobRow(normal, one) || isOtherState(one)) return false;
+    if (one.column === undefined)
+      return one.type === 'extra' && (one.op === 'delete' || one.table === tableOf(action.point));
+    return one.type === 'value' && (one.op === 'update' || one.seen?.isZero === true || isKeyName(one.column));
+  };
+  // A job that gives up after one failure leaves its record in another state.
+  const isExcused = (one: Difference): boolean =>
+    isOtherState(one) ? !meetsJob(normal, experiment) : one.op === 'insert' && one.type === 'value';
+  const all = [...usual.differences, ...usual.remarks];
+  if (all.some(isDamage)) return { kind: 'false-success', trigger: 'fallback', ...split(all, isDamage) };
+  return usual.differences.every(isExcused) ? { kind: null, differences: [], remarks: all } : usual;
+}

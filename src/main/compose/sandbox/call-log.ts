@@ -1,0 +1,50 @@
+/** The calls of one experiment. */
+import { callKey, isWrite } from '#core/compose/resilience/experiments/normal-outcome.ts';
+import type { ExperimentCall, ExperimentPlan } from '#core/compose/resilience/recording/experiment-events.ts';
+import type { Bench } from './bench.ts';
+import type { SeenCall } from './gates.ts';
+
+export class CallLog {
+  /** In the order in which they were reported. */
+  readonly seen: SeenCall[] = [];
+  /** When the latest write was made that is not background. */
+  writtenMs = 0;
+  readonly #bench: Bench;
+
+  constructor(bench: Bench) {
+    this.#bench = bench;
+  }
+
+  /** `isServing`: one of the experiment's requests is in flight. */
+  add(seen: SeenCall, isServing: boolean): void {
+    const [{ late, setting }, { call }] = [this.#bench, seen];
+    // A poll that falls into a request is no call of that request.
+    const isPoll = isWrite(call) && late.polls.has(callKey(call)) && !setting.keyStores.includes(call.to);
+    if ((seen.caller === null && !isServing) || isPoll) call.isJob = true;
+    if (this.#isProgress(call)) this.writtenMs = Date.now();
+    this.seen.push(seen);
+  }
+
+  /** In the order in which they were made. `sinceMs` is on the taps' clock. */
+  since(sinceMs: number): ExperimentCall[] {
+    const later = this.seen.filter(({ atMs }) => atMs > sinceMs);
+    return later.toSorted((a, b) => a.atMs - b.atMs).map(({ call }) => call);
+  }
+
+  /** The reads of a plain repeat say what precedes a write, and those of a retry whether anything looks at a lock. */
+  recordedIn({ action, sent }: ExperimentPlan): ExperimentCall[] {
+    return this.since(0).filter((call) => {
+      if (isWrite(call)) return true;
+      if (action === undefined) return sent.length < 2;
+      if (callKey(call) === callKey(action.point) && action.type === 'cut-read') return true;
+      return action.isRetried && call.role === 'read' && this.#bench.setting.keyStores.includes(call.to);
+    });
+  }
+
+  /** A slow poll may take the write's job once. After that it would only prolong the wait. */
+  #isProgress(call: ExperimentCall): boolean {
+    const [{ gates, setting, late }, key] = [this.#bench, callKey(call)];
+    if (!isWrite(call) || gates.background.has(key) || setting.keyStores.includes(call.to)) return false;
+    return !late.polls.has(key) || !this.seen.some((earlier) => callKey(earlier.call) === key);
+  }
+}
