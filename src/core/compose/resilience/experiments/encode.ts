@@ -29,7 +29,7 @@ function identityOf({ key, before, after }: RowChange): Cell {
 export const placeOf = ({ store, table }: Pick<Change, 'store' | 'table'>): string => `${store}: ${table}`;
 
 /** The existing rows that are updated or deleted, and so locked. */
-export const rewrittenRowsIn = (changes: readonly Change[]): Set<string> =>
+const rewrittenRowsIn = (changes: readonly Change[]): Set<string> =>
   new Set(changes.flatMap((change) => (change.op === 'insert' ? [] : `${placeOf(change)} ${change.key}`)));
 
 /** How many existing rows both change. */

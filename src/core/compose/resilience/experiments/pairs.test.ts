@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import type { RowChange } from '#protocol/store-changes.ts';
 import { at, call, deleted, inserted, Notes } from './experiments.testing.ts';
 import { pairsOf, unpreparedPairsOf } from './pairs.ts';
 
@@ -50,4 +51,26 @@ test('a join makes a pair, and one that only a view may connect comes last', () 
     [0, 2],
     [0, 1],
   ]);
+});
+
+/** Each write inserts into a table of its own, unless `rows` says otherwise. */
+function firstPairOf(reads: string[][], rows: Record<number, RowChange[]> = {}) {
+  const notes = new Notes(reads.map((_, write) => ({ request: `POST /${write}`, appended: [] })));
+  for (const [write, own] of reads.entries()) {
+    const calls = [call('SELECT t0', { joins: ['t1', 't2', 't3'] }), ...own.map((command) => call(command))];
+    notes.learn(write, { rows: rows[write] ?? [inserted(`t${write}`, { id: 50 })], calls });
+  }
+  return pairsOf(notes.experiments, [...reads.keys()]).chosen[0];
+}
+
+test('a query that every write makes counts for less than one that few make', () => {
+  expect(firstPairOf([[], [], [], []])).toEqual([0, 1]);
+  expect(firstPairOf([[], ['SELECT t3'], [], ['DELETE t1']])).toEqual([1, 3]);
+});
+
+test('a write that refers to a row comes first beside the one that deletes it', () => {
+  const pairWith = (owner_id: number) =>
+    firstPairOf([[], [], [], []], { 0: [inserted('t0', { id: 9, owner_id })], 3: [deleted('t3', { id: 9 })] });
+  expect(pairWith(8)).toEqual([0, 1]);
+  expect(pairWith(9)).toEqual([0, 3]);
 });

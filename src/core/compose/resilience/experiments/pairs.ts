@@ -1,55 +1,76 @@
 /** Chooses the pairs of different writes that are run at once, and names those that could not be. Pure. */
+import { isKeyName } from '#protocol/store-reading.ts';
 import type { Change, ExperimentCall } from '../recording/experiment-events.ts';
-import { placeOf, rewrittenRowsIn } from './encode.ts';
+import { placeOf, sharedRowsOf } from './encode.ts';
 import type { Experiments, Recorded } from './experiments.ts';
 import { callKey } from './normal-outcome.ts';
-import { isRace, tableOf, uses } from './points.ts';
+import { isInsert, isRace, tableOf, uses } from './points.ts';
 
 /** The number of pairs grows with the square of the writes, and each takes seconds. */
 const [PAIRS_PER_WRITE, PAIRS_MIN] = [2, 20];
 
-const sharedBy = (a: Set<string>, b: Set<string>): number => [...a].filter((name) => b.has(name)).length;
+/** A view may read any table, so it counts for less than any call that names one. */
+const VIEW_WEIGHT = 0.001;
 
-/** How sure it is that a write looks at a table: not at all, perhaps through a view, or by its name. */
-const [NONE, POSSIBLE, NAMED] = [0, 1, 2];
+type Footprint = { write: number; calls: ExperimentCall[]; changes: Change[]; tables: Change[] };
 
-function viewOf({ calls }: { calls: ExperimentCall[] }, { tables }: { tables: Change[] }): number {
-  const levels = tables.flatMap(({ store, table }) =>
-    calls
-      .filter((call) => call.to === store && uses(call, table))
-      .map((call) => (tableOf(call) === table || call.joins?.includes(table) ? NAMED : POSSIBLE)),
+function footprintsOf(experiments: Experiments, writes: readonly number[]): Footprint[] {
+  // A poll falls into the experiments of every write.
+  const polls = new Set(experiments.all.flatMap(({ sent, calls }) => (sent.length === 0 ? calls.map(callKey) : [])));
+  return writes.map((write) => {
+    const normal = experiments.normalOf(write);
+    const changes = normal.effect.filter(({ store }) => !normal.isQueue(store));
+    const own = normal.calls.filter((call) => !polls.has(callKey(call)));
+    const calls = [...new Map(own.map((call) => [callKey(call), call])).values()];
+    return { write, calls, changes, tables: [...new Map(changes.map((one) => [placeOf(one), one])).values()] };
+  });
+}
+
+/** How many of the rows that `remover` deletes the write stores a reference to, after it has looked at their table. */
+function orphanedBy({ changes, calls }: Footprint, remover: Footprint): number {
+  const references = new Set(
+    changes.flatMap(({ cells }) =>
+      Object.entries(cells).flatMap(([name, { to }]) => (isKeyName(name) && !/^_?id$/i.test(name) ? to : [])),
+    ),
   );
-  return Math.max(NONE, ...new Set(levels));
+  return remover.changes.filter(
+    ({ op, key, table }) => op === 'delete' && references.has(key) && calls.some((call) => uses(call, table)),
+  ).length;
 }
 
 /**
  * Two writes can race if they change one table, or if each looks at a table that the other changes. The earlier write comes
- * first. Pairs that change the same rows are tried first, and those that only a view may connect last.
+ * first. Pairs that concern the same rows are tried first, then those that depend most clearly on each other.
  */
 export function pairsOf(
   experiments: Experiments,
   writes: readonly number[],
 ): { chosen: [number, number][]; leftOut: number } {
-  // A poll falls into the experiments of every write.
-  const polls = new Set(experiments.all.flatMap(({ sent, calls }) => (sent.length === 0 ? calls.map(callKey) : [])));
-  const footprints = writes.map((write) => {
-    const normal = experiments.normalOf(write);
-    const changes = normal.effect.filter(({ store }) => !normal.isQueue(store));
-    const calls = normal.calls.filter((call) => !polls.has(callKey(call)));
-    const tables = [...new Map(changes.map((change) => [placeOf(change), change])).values()];
-    return { write, calls, tables, places: new Set(tables.map(placeOf)), rows: rewrittenRowsIn(changes) };
-  });
+  const footprints = footprintsOf(experiments, writes);
+  const callers = Map.groupBy(
+    footprints.flatMap(({ calls }) => calls),
+    callKey,
+  );
+  // A call that most writes make, such as the lookup of the session's user, says little about any of them.
+  const weightOf = (call: ExperimentCall, { store, table }: Change): number => {
+    if (call.to !== store || !uses(call, table)) return 0;
+    const isNamed = tableOf(call) === table || call.joins?.includes(table);
+    const isBlind = isInsert(call) && tableOf(call) === table && !call.readsToo;
+    return isNamed && !isBlind ? 1 / (callers.get(callKey(call))?.length ?? 1) : VIEW_WEIGHT;
+  };
+  const dependenceOf = ({ calls }: Footprint, { tables }: Footprint): number =>
+    Math.max(0, ...tables.map((table) => Math.max(0, ...calls.map((call) => weightOf(call, table)))));
   const pairs = footprints
-    .flatMap((a, index) =>
-      footprints.slice(index + 1).map((b) => ({
-        pair: [a.write, b.write] as [number, number],
-        rows: sharedBy(a.rows, b.rows),
-        certainty: sharedBy(a.places, b.places) > 0 ? NAMED : Math.min(viewOf(a, b), viewOf(b, a)),
-      })),
-    )
-    .filter(({ certainty }) => certainty !== NONE)
+    .flatMap((a, index) => footprints.slice(index + 1).map((b) => [a, b] as const))
+    .map(([a, b]) => ({
+      pair: [a.write, b.write] as [number, number],
+      rows: sharedRowsOf(a.changes, b.changes) + orphanedBy(a, b) + orphanedBy(b, a),
+      dependence: dependenceOf(a, b) * dependenceOf(b, a),
+      sharesTable: a.tables.some((one) => b.tables.some((other) => placeOf(one) === placeOf(other))),
+    }))
+    .filter(({ dependence, sharesTable }) => sharesTable || dependence > 0)
     .toSorted(
-      (a, b) => b.rows - a.rows || b.certainty - a.certainty || a.pair[1] - a.pair[0] - (b.pair[1] - b.pair[0]),
+      (a, b) => b.rows - a.rows || b.dependence - a.dependence || a.pair[1] - a.pair[0] - (b.pair[1] - b.pair[0]),
     );
   const chosen = pairs.slice(0, Math.max(PAIRS_MIN, PAIRS_PER_WRITE * writes.length)).map(({ pair }) => pair);
   return { chosen, leftOut: pairs.length - chosen.length };

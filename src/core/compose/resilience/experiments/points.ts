@@ -17,7 +17,7 @@ export const endsTransaction = ({ command }: Pick<UsualCall, 'command'>): boolea
 export const createsKey = ({ command }: UsualCall): boolean =>
   /^(?:SET|H?SETNX|INCR|H?INCRBY|SADD|EVAL|EVALSHA)$/.test(command ?? '');
 export const setsExpiry = ({ command }: UsualCall): boolean => /^P?EXPIRE(?:AT)?$/.test(command ?? '');
-const isInsert = ({ command }: UsualCall): boolean => /^insert /i.test(command ?? '');
+export const isInsert = ({ command }: ExperimentCall): boolean => /^insert /i.test(command ?? '');
 export const tableOf = ({ command }: Pick<UsualCall, 'command'>): string => command?.split(' ').at(-1) ?? '';
 /** Whether the call may use the table, also through a join, a subquery or a view. */
 export const uses = (call: ExperimentCall, table: string): boolean =>
