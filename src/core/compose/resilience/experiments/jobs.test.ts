@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { ExperimentCall } from '../recording/experiment-events.ts';
 import { replay } from '../result/build-report.ts';
 import { findingsOf } from '../result/findings.ts';
-import { at, call, inserted, Notes, updated, type Seen } from './experiments.testing.ts';
+import { at, call, deleted, inserted, Notes, updated, type Seen } from './experiments.testing.ts';
 import { patienceMs, referenceMs, tracesOf } from './patience.ts';
 import { cutsOf, delaysOf, repeatedCutOf } from './points.ts';
 import { writeRowsOf } from './write-results.ts';
@@ -123,6 +123,16 @@ describe('an event whose fee a worker stores', () => {
   ])('a row that is stored %s the enqueue is delayed only if the job can overtake it', (_, calls, delayed) => {
     const { experiments } = new Notes(WRITES).learn(0, { ...normal, calls });
     expect(delaysOf(experiments.normalOf(0)).map(({ point }) => point.command)).toEqual(delayed);
+  });
+
+  test('two deletions that both add a row are told to check what they have deleted', () => {
+    const rows = [deleted('users', { id: 1 }), event];
+    const notes = new Notes(WRITES).learn(0, { rows });
+    notes.run({ write: 0, sent: [0, 0] }, { rows, statuses: [200, 404] });
+    const both = { rows: [...rows, inserted('events', { id: 2 })] };
+    for (const _ of [1, 2]) notes.run({ write: 0, sent: [0, 0], action: at('hold', call('DELETE users')) }, both);
+    notes.run({ write: 0, sent: [0] }, { rows });
+    expect(findingsOf(replay(notes.events)).map(({ fix }) => fix[0]?.text)).toEqual(['resilience.write.fix.update']);
   });
 
   test('a job that overtakes its commit is not hidden by a race in the same table', () => {

@@ -40,7 +40,8 @@ function raceRemedyOf(experiments: Experiments, experiment: Experiment, { reques
   if (experiments.isSingleUse(write) && differences.length === 0) return 'update';
   // Neither saw the other's row, which no constraint prevents.
   if (differences.some(({ type }) => type === 'missing') && !canTakeTurns(experiments, experiment)) return 'apart';
-  if (differences.some(({ op }) => op === 'update') || normal.effect.every(({ op }) => op !== 'insert'))
+  const deletes = normal.effect.some(({ op, store }) => op === 'delete' && !normal.isQueue(store));
+  if (deletes || differences.some(({ op }) => op === 'update') || normal.effect.every(({ op }) => op !== 'insert'))
     return canTakeTurns(experiments, experiment) ? 'update' : 'apart';
   // Two prepared clients, of which only one fits. No unique constraint limits a count.
   const isFull = experiments.referencesOf(experiment).some(({ responses }) => responses[1]?.isAcknowledged === false);
