@@ -18,6 +18,8 @@ export type Sender = {
 
 /** Longer than most circuit breakers stay open. */
 const AVAILABLE_MS = 35_000;
+/** A failure that lasts this long is not that of a pool with a dead connection, or of a client that is still connecting. */
+const STEADY_MS = 2_000;
 const PAUSE_MS = 200;
 
 export function reachOf({ gates, setting }: Bench, seen: readonly SeenCall[], faulted: string | undefined): Reach {
@@ -29,20 +31,23 @@ export function reachOf({ gates, setting }: Bench, seen: readonly SeenCall[], fa
 }
 
 /**
- * An application that is still reconnecting may respond with any status, and may look up a session first. A client error from
- * a store that outlasts the whole wait is taken for a lock that has not expired yet.
+ * An application that is still reconnecting may respond with any status, and may look up a session first, even where the fault was.
+ * A client error from a store that outlasts the whole wait is taken for a lock that has not expired yet.
  */
 export async function redeliver(
   sender: Sender,
   signal: AbortSignal,
 ): Promise<{ response: Response; isServed: boolean }> {
+  let reachedMs = Infinity;
   for (const deadlineMs = Date.now() + AVAILABLE_MS; ;) {
     const response = await sender.send();
     if (response.isAcknowledged) return { response, isServed: true };
     // A store's tap reports reads in batches.
     await delay(PAUSE_MS, undefined, { signal });
     const { hasReachedFault, hasReachedStore } = sender.reach();
-    if (hasReachedFault || (hasReachedStore && sender.isDeliberate(response))) return { response, isServed: true };
+    reachedMs = hasReachedFault ? Math.min(reachedMs, Date.now()) : Infinity;
+    const isDeliberate = (hasReachedFault || hasReachedStore) && sender.isDeliberate(response);
+    if (isDeliberate || Date.now() - reachedMs >= STEADY_MS) return { response, isServed: true };
     if (Date.now() > deadlineMs) return { response, isServed: hasReachedStore && (response.status ?? 500) < 500 };
   }
 }
