@@ -35,6 +35,8 @@ const LATER_STATES_MAX = 3;
 export type LearnedWrite = Pick<Step, 'state' | 'sentMs' | 'appended' | 'appendedBefore'> & {
   /** The columns in which any step has replaced one value with another. */
   rewritten?: string[];
+  /** The tables that it has changed. */
+  changed?: string[];
   label: string;
   /** The request as it was sent, and its response then. Null if it cannot be sent again. */
   original: { request: ProjectRequest; response: HttpResponse } | null;
@@ -183,6 +185,7 @@ export function writesOf(
         state,
         sentMs,
         appended,
+        changed: step.changed,
         appendedBefore,
         rewritten,
         alsoNormal: captured ? withOtherFlags(captured.response, keptColumns) : [],

@@ -13,7 +13,7 @@ import {
 } from '#core/compose/resilience/experiments/late-jobs.ts';
 import { callKey, isWrite, NormalOutcome } from '#core/compose/resilience/experiments/normal-outcome.ts';
 import { POLL_PERIOD_MS } from '#core/compose/resilience/experiments/patience.ts';
-import { hasJobs, overtakersOf, tableOf } from '#core/compose/resilience/experiments/points.ts';
+import { hasJobs, tableOf } from '#core/compose/resilience/experiments/points.ts';
 import {
   hasShorterJob,
   hasStrayCalls,
@@ -31,7 +31,7 @@ import type {
 } from '#core/compose/resilience/recording/experiment-events.ts';
 import { watchSlowLoops } from './background.ts';
 import type { FreshCopy } from './fresh-copies.ts';
-import { HEAD_START_MS } from './head-start.ts';
+import { HeadStarts } from './head-start.ts';
 import type { Context, Tester } from './tester.ts';
 
 /** The recording keeps every changed row of every experiment. */
@@ -61,22 +61,21 @@ export class Learner {
   readonly #awaited = new Map<number, readonly string[]>();
   /** By write, how often its repeats had different jobs. */
   readonly #unevenJobs = new Map<number, number>();
-  /** By write that has been given a head start, how long its request took before. */
-  readonly #withoutHeadStartMs = new Map<number, number>();
+  readonly #headStarts: HeadStarts;
   #hasWatched = false;
   #longIdle: Experiment | undefined;
   /** How long a state is watched for pending jobs. A late one may wait in the state of any later write. */
   #idleMs = IDLE_MS_MIN;
 
   constructor(context: Context, tester: Tester) {
-    [this.#context, this.#tester] = [context, tester];
+    [this.#context, this.#tester, this.#headStarts] = [context, tester, new HeadStarts(context)];
   }
 
   /** Returns why the write cannot be tested, or null. `drained` is the wait in which earlier jobs have ended. */
   async learn(write: number, drained?: Experiment): Promise<ResilienceMessage | null> {
     const { experiments, bench } = this.#context;
     const { first, mayBeLate } = await this.#firstRepeat(write);
-    if (this.#changesHeadStart(first)) return this.learn(write, drained);
+    if (this.#headStarts.needsRepeat(first)) return this.learn(write, drained);
     if (!this.#isRepeated(first) && (await this.#findFreshCopy(write))) return this.learn(write, drained);
     if (rejection(first)) return rejection(first);
     const { service } =
@@ -109,30 +108,13 @@ export class Learner {
       if (this.#longIdle) this.#tester.keep(timersBeside(second, this.#longIdle, bench.setting.keyStores));
     }
     for (const experiment of [first, idle, second]) this.#tester.keep(experiment);
-    const names = listOf(second.changes.map(placeOf)) || 'none';
-    return (
-      rejection(second) ??
-      (changesOf(normal).length > 0 ? null : message('resilience.write.untested.nothing', { names }))
-    );
+    return rejection(second) ?? (changesOf(normal).length > 0 ? null : this.#whyUnchanged(second));
   }
 
-  /** Gives the write a head start if a worker could overtake it, and takes that back if the request waits for the worker. */
-  #changesHeadStart(repeat: Experiment): boolean {
-    const { experiments, bench } = this.#context;
-    const { write, startMs, endMs, waitedMs } = repeat;
-    const [tookMs, usualMs] = [endMs - startMs - waitedMs, this.#withoutHeadStartMs.get(write)];
-    if (usualMs !== undefined) {
-      const isSlowed = rejection(repeat) !== null || tookMs - usualMs > HEAD_START_MS / 2;
-      if (!isSlowed || bench.writes.overtakersOf(write).length === 0) return false;
-      bench.writes.setOvertakers(write, []);
-      return true;
-    }
-    const normal = new NormalOutcome(experiments.setting, [repeat], []);
-    const overtakers = overtakersOf(normal).filter((call) => !bench.gates.background.has(callKey(call)));
-    if (overtakers.length === 0 || rejection(repeat)) return false;
-    this.#withoutHeadStartMs.set(write, tookMs);
-    bench.writes.setOvertakers(write, overtakers);
-    return true;
+  #whyUnchanged(repeat: Experiment): ResilienceMessage {
+    return this.#isRepeated(repeat)
+      ? message('resilience.write.untested.nothing', { names: listOf(repeat.changes.map(placeOf)) || 'none' })
+      : message('resilience.write.untested.ignored', { names: listOf(this.#changedBy(repeat.write)) });
   }
 
   /** Whether the write should be learned again, because its job has done less in one of the repeats. */
@@ -289,8 +271,12 @@ export class Learner {
 
   /** An application may also ignore a request that it remembers. */
   #isRepeated(plain: Experiment): boolean {
-    const appended = this.#context.experiments.setting.writes[plain.write]?.appended ?? [];
-    return rejection(plain) === null && (plain.changes.length > 0 || appended.length === 0);
+    return rejection(plain) === null && (plain.changes.length > 0 || this.#changedBy(plain.write).length === 0);
+  }
+
+  /** The tables that the write has changed in the smoke test. */
+  #changedBy(write: number): string[] {
+    return this.#context.bench.writes.learned[write]?.changed ?? [];
   }
 
   /** Returns whether a kind of fresh copy works where the write itself cannot be repeated. */
@@ -299,8 +285,9 @@ export class Learner {
     const untried = this.#untried.get(write) ?? writes.learned[write]?.freshCopies() ?? [].values();
     this.#untried.set(write, untried);
     for (let next = untried.next(); !next.done; next = untried.next()) {
-      writes.useFreshCopy(write, next.value);
+      const undo = writes.useFreshCopy(write, next.value);
       if (this.#isRepeated(await this.#tester.attempt({ write, sent: [write] }, () => 0))) return true;
+      undo();
     }
     return false;
   }

@@ -74,10 +74,11 @@ export class Writes {
     return this.#entries[write]?.copy;
   }
 
-  /** From now on, each experiment sends such a copy in the write's place. */
-  useFreshCopy(write: number, copy: FreshCopy): void {
-    const successes = this.#entries[write]?.successes.slice(0, 1);
-    Object.assign(this.#entries[write] ?? {}, { copy, state: copy.state, successes });
+  /** From now on, each experiment sends such a copy in the write's place. Returns what takes that back. */
+  useFreshCopy(write: number, copy: FreshCopy): () => void {
+    const entry = this.#entries[write];
+    if (entry) this.#entries[write] = { ...entry, copy, state: copy.state, successes: entry.successes.slice(0, 1) };
+    return () => void (entry && (this.#entries[write] = entry));
   }
 
   hiddenStoreOf(write: number): string | undefined {

@@ -202,9 +202,9 @@ const cells: Texts = {
     'las llamadas previstas para la terminación no se repitieron',
   ],
   'resilience.write.unmet.twice': [
-    'the requests did not overlap; the service may serve one at a time',
-    'les requêtes ne se sont pas chevauchées ; le service en traite peut-être une à la fois',
-    'las peticiones no se solaparon; quizá el servicio atienda una a la vez',
+    'the requests did not overlap; the service may serve one at a time; if production runs several workers, start two for the test',
+    'les requêtes ne se sont pas chevauchées ; le service en traite peut-être une à la fois ; si la production a plusieurs processus, lancez-en deux pour le test',
+    'las peticiones no se solaparon; quizá el servicio atienda una a la vez; si en producción hay varios procesos, inicie dos para la prueba',
   ],
   'resilience.write.missed': [
     'the fault could not be tried at {names}: the call was not made again',
@@ -274,6 +274,11 @@ const coverage: Texts = {
     'without a fault it got {status, select, none {no response} other {status {status}}}',
     'sans panne, elle a reçu {status, select, none {aucune réponse} other {le statut {status}}}',
     'sin fallo recibió {status, select, none {ninguna respuesta} other {el estado {status}}}',
+  ],
+  'resilience.write.untested.ignored': [
+    'it changed {names} in the smoke test, and nothing when repeated; the application may remember it in memory',
+    'elle a modifié {names} dans le test, et rien une fois répétée ; l’application s’en souvient peut-être en mémoire',
+    'cambió {names} en la prueba, y nada al repetirse; quizá la aplicación la recuerde en memoria',
   ],
   'resilience.write.untested.nothing': [
     'it changes nothing that can be compared{names, select, none {} other { (what it changes in {names} varies)}}',

@@ -35,10 +35,14 @@ export function writeTable({ writes = [], sandbox }: ResilienceReport): string[]
   return rows.length === 0 ? [] : [['Write', ...faults, 'Changes'], ...rows];
 }
 
-/** A line for each inconclusive check, or for every check. */
-export const writeCheckLines = ({ writes = [] }: ResilienceReport, isVerbose = false): string[] =>
-  writes.flatMap(({ request, cells }) =>
+/** A line for each reason of inconclusive checks, or for every check. */
+export function writeCheckLines({ writes = [] }: Pick<ResilienceReport, 'writes'>, isVerbose = false): string[] {
+  const checks = writes.flatMap(({ request, cells }) =>
     cells.flatMap((cell) =>
-      isVerbose || cell.state === 'unclear' ? `${request}, ${cell.fault}: ${writeCellText(cell)}` : [],
+      isVerbose || cell.state === 'unclear' ? { request, text: `${cell.fault}: ${writeCellText(cell)}` } : [],
     ),
   );
+  return [...Map.groupBy(checks, ({ text }, index) => (isVerbose ? index : text)).values()].map(
+    (same) => `${listOf(same.map(({ request }) => request))}, ${same[0]?.text}`,
+  );
+}

@@ -21,6 +21,7 @@ import { reportJson } from './report-json.ts';
 import { reportJunit } from './report-junit.ts';
 import { reportMarkdown } from './report-markdown.ts';
 import { reportText, retestLines } from './report-text.ts';
+import { writeCheckLines } from './write-table.ts';
 
 type Defects = {
   losesFeed?: boolean;
@@ -236,4 +237,12 @@ describe('a baseline', () => {
   test('cannot be compared with a write that no longer changes a table', () => {
     expect(compare({}, { hasFeed: false })).toMatchObject({ outcome: 'inconclusive', comparison: { fixed: [] } });
   });
+});
+
+test('inconclusive checks with one reason share a line', () => {
+  const report = reportOf({ losesFeed: true, isFlaky: true });
+  expect(writeCheckLines(report)).toEqual([
+    expect.stringMatching(/^POST web:80\/issues, POST web:80\/comments, cut: /),
+  ]);
+  expect(writeCheckLines(report, true)).toHaveLength(3);
 });
