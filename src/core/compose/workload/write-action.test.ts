@@ -27,6 +27,11 @@ const suffixesOf = (requests: Captured[]): string[] =>
 test.each<[string, Captured[], string[]]>([
   ['MediaWiki’s API', [form('action=edit&title=A'), form('action=delete&title=A')], ['#edit', '#delete']],
   ['SvelteKit', [form('a=1', '/a?/create'), form('a=1', '/a?%2Fdelete')], ['#create', '#delete']],
+  [
+    'WordPress without permalinks',
+    ['posts/4', 'posts/5', 'tags/2'].map((path) => form('', `/a?rest_route=/wp/v2/${path}`)),
+    ['#posts', '#posts', '#tags'],
+  ],
   ['Remix', [form('intent=add'), form('_action=clear-all')], ['#add', '#clear-all']],
   [
     'JSON-RPC',

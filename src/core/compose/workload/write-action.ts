@@ -10,12 +10,14 @@ export type ActionRequest = { target: string; headers: readonly (readonly [strin
 export type Action = {
   /** The names by which `--write` selects it, the one for its label first. Empty if the request names no action. */
   names: string[];
-  /** The names of its fields, and its button. Empty for a remote call, whose name says everything. */
+  /** The names of its fields, its button, and the words of a path in its query. Empty for a remote call, whose name says everything. */
   fields: string[];
 };
 
 /** The parameters and fields by which applications dispatch. */
 const SELECTOR = /^_*(?:action|intent|op|operation|do|cmd|handler|methodName)$/i;
+/** Without rewrite rules, WordPress and OpenCart have the path in such a parameter. */
+const ROUTE = /(?:^|_)route$/;
 const BUTTON = /^(?:commit|submit|button)$/i;
 const CALL_HEADER = /^(?:next-action|x-amz-target|soapaction)$/i;
 const [NAME_LENGTH_MAX, DEPTH_MAX, ITEMS_MAX] = [60, 6, 20];
@@ -83,9 +85,11 @@ export function actionOf({ target, headers, body }: ActionRequest): Action {
   const fields = pairs.map(([name, value]) =>
     BUTTON.test(name) ? String(value).replaceAll(' ', '_') : name.replaceAll(/\d+/g, ''),
   );
+  const route = query.flatMap(([name, value]) => (ROUTE.test(name) ? value.split('/') : []));
+  const words = route.flatMap((segment) => (/^[a-z_.-]+$/i.test(segment) ? `route.${segment}` : []));
   return {
     names: parts.length === 0 ? [] : [parts.join('.')],
-    fields: calls.length > 0 ? [] : [...new Set(fields)].toSorted(),
+    fields: calls.length > 0 ? [] : [...[...new Set(fields)].toSorted(), ...words],
   };
 }
 
