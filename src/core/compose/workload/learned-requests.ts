@@ -91,6 +91,10 @@ export const mayBeginSession = ({ response }: Captured): boolean =>
   credentialsIn(response.headers).length > 0 ||
   valuesIn(response).some(({ path, value }) => path[0] === 'body' && TOKEN.test(value));
 
+/** Whether it has succeeded, and only its password makes it look like a login. */
+export const mayBeLoginByPassword = (exchange: Captured): boolean =>
+  kindOf(exchange) === 'login' && !hasFailed(exchange) && !namesOf(exchange).some(isLoginPath);
+
 /**
  * Whether it only resembles a login: it redeems a token, resets a password, or is confirmed by one. A login exchanges a password
  * for a cookie or a token. Outside a sandbox these must not be repeated either, because they could lock a user out.

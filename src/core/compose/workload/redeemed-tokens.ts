@@ -1,24 +1,33 @@
-/** Recognizes a request that exchanges a token for access to an account. Pure. */
+/** Tells from the other requests whether one exchanges a token or a password for access to an account. Pure. */
 import {
   credentialsOf,
   isAuthenticated,
   isCredentialWrite,
   isOldPassword,
+  kindOf,
+  mayBeLoginByPassword,
   mayBeginSession,
   methodOf,
   passwordsIn,
   TOKEN,
   type Captured,
 } from './learned-requests.ts';
-import { valuesIn } from './response-values.ts';
+import { credentialsIn, valuesIn } from './response-values.ts';
 
 /** Whether another request presents a token from its response. */
-function beginsSession(exchange: Captured, all: readonly Captured[]): boolean {
-  if (isAuthenticated(exchange)) return false;
+function issuesToken(exchange: Captured, all: readonly Captured[]): boolean {
   const tokens = valuesIn(exchange.response).filter(({ value }) => TOKEN.test(value));
   const presents = (one: Captured): boolean =>
     credentialsOf(one).some(([, header]) => tokens.some(({ value }) => header.includes(value)));
   return tokens.length > 0 && all.some(presents);
+}
+
+const setsCookie = ({ response }: Captured): boolean => credentialsIn(response.headers).length > 0;
+
+/** A user who is logged in may store a password, and get an id that looks like a token, or a cookie as from any write. */
+export function storesPassword(exchange: Captured, all: readonly Captured[]): boolean {
+  if (!mayBeLoginByPassword(exchange) || !isAuthenticated(exchange) || issuesToken(exchange, all)) return false;
+  return !setsCookie(exchange) || all.some((one) => setsCookie(one) && kindOf(one) === 'write');
 }
 
 /**
@@ -29,7 +38,9 @@ export function redeemsToken(exchange: Captured, all: readonly Captured[]): bool
   if (methodOf(exchange) === 'DELETE') return false;
   const passwords = passwordsIn(exchange);
   if (passwords.length === 0)
-    return isCredentialWrite(exchange) ? mayBeginSession(exchange) : beginsSession(exchange, all);
+    return isCredentialWrite(exchange)
+      ? mayBeginSession(exchange)
+      : !isAuthenticated(exchange) && issuesToken(exchange, all);
   const known = all.filter(({ startUs }) => startUs < exchange.startUs).flatMap(passwordsIn);
   return (
     isCredentialWrite(exchange) &&

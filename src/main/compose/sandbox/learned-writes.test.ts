@@ -60,6 +60,25 @@ test.each([
   expect(rowsOf([one])).toHaveLength(count);
 });
 
+test.each([
+  ['names a record', {}, 'DELETE /mailboxes/0123456789abcdef', 'Bearer old', 2],
+  ['is sent as a credential', {}, 'POST /notes', 'Bearer 0123456789abcdef', 1],
+  [
+    'comes with a cookie, as every write does',
+    { 'set-cookie': 'sid=fedcba9876543210fedc' },
+    'POST /notes',
+    'Bearer old',
+    2,
+  ],
+])('a logged-in user sends a password, and the id in the response %s', (_, headers, line, authorization, count) => {
+  const [one, later] = [step('POST /mailboxes', ['mailboxes'], [], '{"password":"x"}'), step(line, ['notes'])];
+  Object.assign(one.captured?.response ?? {}, { headers, body: '{"id":"0123456789abcdef"}' });
+  Object.assign(later.captured?.response ?? {}, { headers });
+  one.captured?.headers.push(['authorization', 'Bearer old']);
+  later.captured?.headers.push(['authorization', authorization]);
+  expect(rowsOf([one, later])).toHaveLength(count);
+});
+
 test('a GET that stores is tested only if it is named, and naming leaves the others out', () => {
   const [steps, read] = [[step('POST /save')], step('GET /unsubscribe', [], [], '')];
   expect(rowsOf(steps, [], read)).toEqual(['POST web:80/save', expect.stringContaining('name it with --write')]);

@@ -12,7 +12,7 @@ import {
   type Captured,
   type Noted,
 } from '#core/compose/workload/learned-requests.ts';
-import { redeemsToken } from '#core/compose/workload/redeemed-tokens.ts';
+import { redeemsToken, storesPassword } from '#core/compose/workload/redeemed-tokens.ts';
 import { fromByteString } from '#core/compose/workload/shell-words.ts';
 import { labelWrites } from '#core/compose/workload/write-action.ts';
 import type { Step as ChainStep } from '#core/compose/workload/write-steps.ts';
@@ -79,8 +79,14 @@ function withOtherFlags(response: HttpResponse, keptColumns: readonly string[]):
   return record === undefined || kept.size === 0 ? [] : [{ ...response, body: JSON.stringify(record, flip) }];
 }
 
-const isWrite = ({ captured, changed }: Step): boolean =>
-  captured !== null && (kindOf(captured) === 'write' || (changed.length > 0 && isCredentialWrite(captured)));
+type Steps = Pick<Journey, 'steps' | 'reads'>;
+
+const exchangesIn = ({ steps, reads }: Steps): Captured[] =>
+  [...steps, ...reads.values()].flatMap(({ captured }) => captured ?? []);
+const isWrite = ({ captured, changed }: Step, all: readonly Captured[]): boolean =>
+  captured !== null &&
+  (kindOf(captured) === 'write' ||
+    (changed.length > 0 && (isCredentialWrite(captured) || storesPassword(captured, all))));
 const addressIn = (captured: Captured | null): string | null => captured && addressOf({ kind: 'write', captured });
 
 /** A label masks what may be a name or a secret, as in `/accounts/deposit`. */
@@ -116,10 +122,12 @@ function labelled(steps: readonly Step[]): { step: Step; label: string; shown: s
 }
 
 /** The writes so far. */
-export const seenIn = ({ steps }: Journey): SeenWrite[] =>
-  labelled(steps.filter(isWrite)).flatMap(({ step, shown }) =>
+export function seenIn(journey: Journey): SeenWrite[] {
+  const exchanges = exchangesIn(journey);
+  return labelled(journey.steps.filter((step) => isWrite(step, exchanges))).flatMap(({ step, shown }) =>
     shown === null ? [] : { label: shown, changed: step.changed },
   );
+}
 
 /** Adds the reads and logins to `writes`, since they begin sessions and supply tokens. */
 function historyOf(steps: readonly Step[], writes: readonly Noted[]): History {
@@ -152,19 +160,19 @@ const laterStatesOf = (steps: readonly Step[], step: Step): number[] =>
 
 /** `patterns` narrow the choice, and alone allow the GETs that store something, whose labels are `storingReads`. */
 export function writesOf(
-  { steps, reads }: Pick<Journey, 'steps' | 'reads'>,
+  { steps, reads }: Steps,
   patterns: readonly string[],
   storingReads: readonly string[],
 ): LearnedWrite[] {
+  const responses = exchangesIn({ steps, reads });
   const all = labelled([
-    ...steps.filter((step) => step.captured === null || isWrite(step)),
+    ...steps.filter((step) => step.captured === null || isWrite(step, responses)),
     ...[...reads.values()].filter(({ captured }) => storingReads.includes(addressIn(captured) ?? '')),
   ]);
   const history = all.flatMap(({ step: { captured, records }, label }): Noted | [] =>
     captured ? { label, kind: 'write', captured, records } : [],
   );
   const whole = historyOf([...steps, ...reads.values()], history);
-  const responses = [...steps, ...reads.values()].flatMap(({ captured }) => captured ?? []);
   const rewritten = [...new Set(steps.flatMap((step) => step.rewritten ?? []))];
   const reasonOf = (noted: Noted, index: number): string | false => {
     if (patterns.some((pattern) => isNamed(pattern, noted))) return false;
