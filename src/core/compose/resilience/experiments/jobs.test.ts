@@ -125,6 +125,22 @@ describe('an event whose fee a worker stores', () => {
     expect(delaysOf(experiments.normalOf(0)).map(({ point }) => point.command)).toEqual(delayed);
   });
 
+  test('a write that loses to two others at one call has one finding, although their damage differs', () => {
+    const notes = new Notes(
+      ['POST /grants', 'DELETE /roles', 'DELETE /groups'].map((request) => ({ request, appended: [] })),
+    );
+    const grant = inserted('grants', { id: 1 });
+    notes.learn(0, { rows: [grant] });
+    for (const [other, more] of [[1, []] as const, [2, [event]] as const]) {
+      const removal = deleted(`t${other}`, { id: 1 });
+      notes.run({ write: 0, sent: [0, other] }, { rows: [removal, ...more] });
+      const race = { write: 0, sent: [0, other], action: at('hold', call('INSERT grants')) };
+      for (const _ of [1, 2]) notes.run(race, { rows: [removal, grant] });
+    }
+    notes.run({ write: 0, sent: [0] }, { rows: [grant] });
+    expect(findingsOf(replay(notes.events)).map(({ writes }) => writes?.requests.length)).toEqual([3]);
+  });
+
   test('two deletions that both add a row are told to check what they have deleted', () => {
     const rows = [deleted('users', { id: 1 }), event];
     const notes = new Notes(WRITES).learn(0, { rows });

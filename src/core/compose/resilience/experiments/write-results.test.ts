@@ -46,3 +46,17 @@ test.each([
   notes.run({ write: 0, sent: [0] }, whole);
   expect(kills.some((kill) => isConfirmed(notes.experiments, kill))).toBe(expected);
 });
+
+test.each([
+  ['cut-always', 1],
+  ['cut-before', 2],
+] as const)('two writes that succeed without their rows under %s have %d findings', (type, count) => {
+  const notes = new Notes(['POST /orders', 'POST /items'].map((request) => ({ request, appended: [] })));
+  for (const [write, row] of [order, item].entries()) {
+    notes.learn(write, { rows: [row] });
+    const plan = { write, sent: [write], action: at(type, call(`INSERT ${row.table}`)) };
+    for (let times = 0; times < 2; times += 1) notes.run(plan, { rows: [] });
+    notes.run({ write, sent: [write] }, { rows: [row] });
+  }
+  expect(writeFindingsOf(writeRowsOf(notes.experiments, 0))).toHaveLength(count);
+});

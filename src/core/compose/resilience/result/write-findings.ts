@@ -21,10 +21,13 @@ const waiterOf = ({ requests, trigger }: Sighting): string | undefined =>
   requests.at(trigger === 'stale-edit' ? -1 : 0);
 
 const windowOf = (one: Sighting): string =>
-  JSON.stringify([one.kind, waiterOf(one), edgeText(one.edge), one.when.values?.['command'], one.places]);
+  JSON.stringify([one.kind, waiterOf(one), edgeText(one.edge), one.when.values?.['command']]);
 
 /** A write that waits at one call loses to several others, or to its own job, and one change keeps them all out. */
-const isSameWindow = (a: Sighting, b: Sighting): boolean => a.kind === 'race' && windowOf(a) === windowOf(b);
+const isSameWindow = (a: Sighting, b: Sighting): boolean =>
+  a.kind === 'race' &&
+  windowOf(a) === windowOf(b) &&
+  (String(a.places) === String(b.places) || a.places.some((place) => b.places.includes(place)));
 
 /** A client that sends a single call again does so for every write. A whole transaction is retried by the write's own code. */
 const isResent = ({ kind, when }: Sighting): boolean =>
@@ -38,8 +41,12 @@ const ignoresCommit = ({ kind, when }: Sighting): boolean =>
   when.text === 'resilience.write.when.cut-before' &&
   endsTransaction({ command: String(when.values?.['command']) });
 
+/** A client that stays silent when its last attempt has failed does so for every write. */
+const givesUp = ({ kind, when, trigger }: Sighting): boolean =>
+  (kind === 'false-success' || kind === 'lost-work') && !trigger && when.text === 'resilience.write.when.cut-always';
+
 const isSameClient = (a: Sighting, b: Sighting): boolean =>
-  [isResent, ignoresCommit].some((has) => has(a) && has(b)) && edgeText(a.edge) === edgeText(b.edge);
+  [isResent, ignoresCommit, givesUp].some((has) => has(a) && has(b)) && edgeText(a.edge) === edgeText(b.edge);
 
 const operationsOf = ({ differences }: Sighting): string =>
   [...new Set(differences.map(({ op }) => op))].toSorted().join();
