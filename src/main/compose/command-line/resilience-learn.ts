@@ -34,6 +34,8 @@ type Context = {
   environment?: NodeJS.ProcessEnv;
 };
 
+const JUST_STARTED = 'The copy had just started. If the application reports ready too early, let the command wait.';
+
 export const learns = ({ learn, learnFrom }: LearnOptions): boolean => learn === true || learnFrom !== undefined;
 
 /** Throws `bad-usage`. */
@@ -102,7 +104,8 @@ async function learnRequests(context: Context, preferred: readonly string[]): Pr
     ports.stderr('trying the learned reads\n');
     return client.call('learning.propose', { preferred: [...preferred], rate: options.rate }, { signal });
   });
-  if (result === null) return refuse('learn-failed', [`the command ${failure}.`], output);
+  if (result === null)
+    return refuse('learn-failed', [`the command ${failure}.`, ...(options.sandbox ? [JUST_STARTED] : [])], output);
   if (result.requests.length === 0)
     return refuse('nothing-learned', ['no request was learned.', ...noteLines(result)], output);
   if (options.sandbox) return [];

@@ -77,10 +77,12 @@ export class Learner {
     const { first, mayBeLate } = await this.#firstRepeat(write);
     if (this.#headStarts.needsRepeat(first)) return this.learn(write, drained);
     if (!this.#isRepeated(first) && (await this.#findFreshCopy(write))) return this.learn(write, drained);
-    if (rejection(first)) return rejection(first);
+    // A repeat that finds its record gone only reads.
+    const mayWrite = (call: ExperimentCall): boolean => call.write !== undefined || rejection(first) !== null;
     const { service } =
-      bench.stores.untracked.find((one) => first.calls.some((call) => call.write && call.to === one.service)) ?? {};
+      bench.stores.untracked.find((one) => first.calls.some((call) => mayWrite(call) && call.to === one.service)) ?? {};
     if (service !== undefined) return message('resilience.write.untested.untracked', { service });
+    if (rejection(first)) return rejection(first);
     if (first.changes.length > ROWS_MAX) return message('resilience.write.untested.large', { limit: ROWS_MAX });
     const alone = new NormalOutcome(experiments.setting, [first], []);
     const idleMs = Math.max(this.#idleMs, hasJobs(alone) ? Math.max(POLL_PERIOD_MS, first.lateMs) : 0);

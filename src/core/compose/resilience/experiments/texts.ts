@@ -266,9 +266,9 @@ const coverage: Texts = {
     'no se pudo capturar entera: es demasiado grande o no recibió respuesta',
   ],
   'resilience.write.untested.untracked': [
-    'it writes to {service}, whose state cannot be restored',
-    'elle écrit dans {service}, dont l’état ne peut pas être restauré',
-    'escribe en {service}, cuyo estado no se puede restaurar',
+    'it uses {service}, whose state cannot be restored',
+    'elle utilise {service}, dont l’état ne peut pas être restauré',
+    'usa {service}, cuyo estado no se puede restaurar',
   ],
   'resilience.write.untested.failed': [
     'without a fault it got {status, select, none {no response} other {status {status}}}',
