@@ -33,7 +33,8 @@ route('post', '/sync', async () => {
 });
 
 route('post', '/orders', async ({ item }) => {
-  const { cents } = await orElse(ask('/price'), { cents: 0 });
+  const price = ask('/price').catch(() => ask('/price'));
+  const { cents } = await orElse(price, { cents: 0 });
   return add(db, 'orders', { item, cents });
 });
 

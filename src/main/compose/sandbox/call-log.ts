@@ -36,7 +36,7 @@ export class CallLog {
     return this.since(0).filter((call) => {
       if (isWrite(call)) return true;
       if (action === undefined) return sent.length < 2;
-      if (callKey(call) === callKey(action.point) && action.type === 'cut-read') return true;
+      if (action.isRead && callKey(call) === callKey(action.point)) return true;
       return action.isRetried && call.role === 'read' && this.#bench.setting.keyStores.includes(call.to);
     });
   }

@@ -63,9 +63,7 @@ export async function runExperiment(bench: Bench, plan: ExperimentPlan, timing: 
   bench.gates.decide = (seen) => trial.decide(seen);
   try {
     const { action } = plan;
-    return await (action?.type === 'cut-read'
-      ? bench.gates.holdingRead(action.point.name, () => trial.run())
-      : trial.run());
+    return await (action?.isRead ? bench.gates.holdingRead(action.point.name, () => trial.run()) : trial.run());
   } finally {
     bench.gates.decide = () => 'pass';
     trial.release();
@@ -122,8 +120,8 @@ class Trial {
     if (action.type === 'cut-always') return this.#cutAgain(call);
     if (this.#hold.later > 0) return this.#areBothHeld ? this.#hold.verdict : 'pass';
     if (action.type === 'lag' || action.type === 'read-around') return ((this.#isInForce = true), 'pass');
-    const type = action.type === 'cut-read' ? 'cut-before' : action.type;
-    if (action.holdsResponse) seen.deliver();
+    const { type, holdsResponse } = action;
+    if (holdsResponse) seen.deliver();
     if (type === 'cut-before' || type === 'kill') call.isUnserved = true;
     if (type !== 'cut-before' && type !== 'cut-after') return this.#hold.verdict;
     this.#isInForce = true;

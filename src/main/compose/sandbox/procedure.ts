@@ -1,7 +1,7 @@
 /** The order of a sandbox's experiments. The quick faults come first, so that most findings come early. */
 import { messageOf } from '#protocol/errors.ts';
 import { sharedRowsOf } from '#core/compose/resilience/experiments/encode.ts';
-import { readCutsOf } from '#core/compose/resilience/experiments/failed-reads.ts';
+import { readCutsOf, repeatedReadCutOf } from '#core/compose/resilience/experiments/failed-reads.ts';
 import { followUpHoldsOf, staleEditsOf } from '#core/compose/resilience/experiments/follow-ups.ts';
 import { mayFollow, type TimedCall } from '#core/compose/resilience/experiments/late-jobs.ts';
 import { mayLockOut } from '#core/compose/resilience/experiments/left-locks.ts';
@@ -152,7 +152,8 @@ export class Procedure {
     const { experiments } = this.#context;
     if (await this.#tester.test(plan)) return undefined;
     const last = experiments.like(plan).at(-1);
-    const repeated = last && repeatedCutOf(experiments.normalOf(plan.write), last);
+    const repeated =
+      last && (plan.action?.isRead ? repeatedReadCutOf : repeatedCutOf)(experiments.normalOf(plan.write), last);
     if (repeated) await this.#tester.test({ ...plan, action: repeated });
     return last;
   }

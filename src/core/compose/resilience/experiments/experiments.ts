@@ -213,7 +213,7 @@ export class Experiments {
         // Older recordings lack the flag.
         if (action && (action.isRetried ?? (sent.length > 1 && !this.hasIdentity(write))))
           return judgeRetry(normal, this.like({ write, sent })[0], experiment);
-        if (action?.type === 'cut-read') return judgeFailedRead(normal, experiment);
+        if (action?.isRead) return judgeFailedRead(normal, experiment);
         return (this.isLate(write) ? judgeLate : judgeSingle)(normal, experiment);
     }
   }

@@ -2,10 +2,11 @@ import { expect, test } from 'vitest';
 import type { RowChange } from '#protocol/store-changes.ts';
 import type { ExperimentCall } from '../recording/experiment-events.ts';
 import { at, call, deleted, inserted, Notes, updated } from './experiments.testing.ts';
-import { readCutsOf } from './failed-reads.ts';
+import { readCutsOf, repeatedReadCutOf } from './failed-reads.ts';
 import { messageInDoubt } from './points.ts';
 
 const read = (command: string, to: string) => call(command, { to, role: 'read' });
+const cutOf = (one: ExperimentCall) => ({ ...at('cut-before', one), isRead: true as const });
 const JOB = { from: 'worker', isJob: true, connection: 1 } as const;
 const learned = (calls: ExperimentCall[], rows: RowChange[], hasIdentity = false) =>
   new Notes([{ request: 'POST /', appended: [], ...(hasIdentity && { hasIdentity }) }]).learn(0, { calls, rows });
@@ -48,7 +49,7 @@ function kindOf(rows: RowChange[], { status = 200, isRetried = false, job = {} }
   // A row with fewer columns is stored by another statement.
   const made = writes.map((one) => (isRetried ? one : { ...one, name: 'other' }));
   const calls = [{ ...lookup, isUnserved: true as const }, ...(isRetried ? [lookup] : []), ...made];
-  const plan = { write: 0, sent: [0], action: at('cut-read', lookup) };
+  const plan = { write: 0, sent: [0], action: cutOf(lookup) };
   return notes.experiments.judge(notes.run(plan, { rows, calls, statuses: [status] })).kind;
 }
 
@@ -77,6 +78,18 @@ test('a job must not give up after one failed read', () => {
 test('a mail just before a failed read may come twice', () => {
   const [mail, lookup] = [call('message', { ...JOB, to: 'smtp', isOneWay: true }), call('SELECT users', JOB)];
   const notes = learned([mail, lookup, call('UPDATE users', JOB)], []);
-  const experiment = notes.run({ write: 0, sent: [0], action: at('cut-read', lookup) }, { rows: [] });
+  const experiment = notes.run({ write: 0, sent: [0], action: cutOf(lookup) }, { rows: [] });
   expect(messageInDoubt(notes.experiments.normalOf(0), experiment)?.command).toBe('message');
+});
+
+test('a read that the request has retried is cut for good', () => {
+  const lookup = call('SELECT users');
+  const notes = learned([lookup, call('UPDATE users')], []);
+  const nextAfter = (calls: ExperimentCall[]) =>
+    repeatedReadCutOf(
+      notes.experiments.normalOf(0),
+      notes.run({ write: 0, sent: [0], action: cutOf(lookup) }, { rows: [], calls }),
+    );
+  expect(nextAfter([lookup])).toBeNull();
+  expect(nextAfter([lookup, lookup])).toMatchObject({ type: 'cut-always', isRead: true });
 });

@@ -54,17 +54,24 @@ export function readCutsOf(
   isDeliveredAgain: boolean,
 ): Action[] {
   return decisiveReadsOf(normal, background).flatMap((read) => {
-    const action = at(normal, 'cut-read', read);
+    const action: Action = { ...at(normal, 'cut-before', read), isRead: true };
     const nth = normal.calls.filter((call) => callKey(call) === callKey(read)).length;
     const mayCheck = isDeliveredAgain && !read.isJob && normal.setting.stores.includes(read.to);
     return mayCheck ? [action, { ...action, point: { ...action.point, nth }, isInRepeat: true }] : action;
   });
 }
 
+/** A single retry hides what a request does when the read keeps failing. Null unless the experiment has made it again. */
+export function repeatedReadCutOf(normal: NormalOutcome, experiment: Experiment): Action | null {
+  const { action, responses } = experiment;
+  const isRetried = occurrencesOf(experiment) > responses.length * occurrencesOf(experiment, normal.calls);
+  return action?.isRead && isRetried && !meetsJob(normal, experiment) ? { ...action, type: 'cut-always' } : null;
+}
+
 /** Whether the write has succeeded without the read that was cut. Every delivery needs its own. */
 export function goesOnWithoutRead(normal: NormalOutcome, experiment: Experiment): boolean {
   const { action, calls, responses } = experiment;
-  if (action?.type !== 'cut-read' || !responses[action.isInRepeat ? 1 : 0]?.isAcknowledged) return false;
+  if (!action?.isRead || !responses[action.isInRepeat ? 1 : 0]?.isAcknowledged) return false;
   const served = calls.filter(({ isUnserved }) => !isUnserved);
   return occurrencesOf(experiment, served) < responses.length * occurrencesOf(experiment, normal.calls);
 }

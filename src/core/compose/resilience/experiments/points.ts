@@ -118,7 +118,7 @@ export function messageInDoubt(normal: NormalOutcome, experiment: Experiment): U
   const position = normal.calls.findIndex((call) => isFaulted(experiment, call));
   // A read belongs to the unit that it leads up to.
   const index = units.findIndex(({ calls, last }) =>
-    experiment.action?.type === 'cut-read'
+    experiment.action?.isRead
       ? normal.calls.indexOf(last) > position
       : calls.some((call) => isFaulted(experiment, call)),
   );

@@ -210,7 +210,7 @@ function whenOf({ action, sent }: Experiment): ResilienceMessage {
     (action.isAtOnce && 'at-once') ??
     (action.holdsResponse && 'late-response') ??
     (action.isInRepeat && 'repeat') ??
-    (action.type === 'cut-read' ? 'cut-before' : action.type);
+    action.type;
   return message(`resilience.write.when.${variant}`, {
     edge: edgeText(action.point),
     service: from,

@@ -95,7 +95,6 @@ const plan = z.object({
         'cut-before',
         'cut-after',
         'cut-always',
-        'cut-read',
         'kill',
         'hold',
         'overlap',
@@ -115,7 +114,8 @@ const plan = z.object({
       awaitsJobs: flag,
       /** For a cut or a kill: the second write is sent again for as long as it is refused. */
       isRetried: flag,
-      /** For `cut-read`: the call is one of the second delivery. */
+      /** For a cut: the call is a read. With `isInRepeat`, it is one of the second delivery. */
+      isRead: flag,
       isInRepeat: flag,
       /** For a cut: the smoke test's reads run before and after the write. */
       hasReads: flag,
