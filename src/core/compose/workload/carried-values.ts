@@ -17,7 +17,8 @@ const TOKEN_NAME =
 const ID_NAME = /(?:id|number|slug|key|code|ref|reference|handle|pk|name|^body)\]?$/i;
 const UNRELATED_HEADER = /^(?:cookie|host|origin|referer|user-agent|if-none-match|content-.*|accept.*)$/i;
 const QUERY_PAIR = /[?&]([^&=]+)=([^&]*)/g;
-const SEGMENT = /(?<=([^/]*))\/([^/]+)/g;
+/** Rails names the format after the id, as in `/issues/7.json`. */
+const SEGMENT = /(?<=([^/]*))\/(\d+(?=\.[a-z]+$)|[^/]+)/g;
 export const NUMBER_FIELD = /\b(\w+)"?\s*:\s*(\d+)(?=\s*[,})])/g;
 
 const inUrl = (value: string): string => encodeURIComponent(value.toWellFormed());

@@ -35,6 +35,19 @@ test('a word that the label masks tells two writes apart, and an id does not', (
   expect(rowsAt('/accounts/7', '/accounts/f3a9c1')).toHaveLength(1);
 });
 
+test('an id before a format is no part of a label, and comes from the step that created it', () => {
+  const create = step('POST /issues.json', ['issues'], ['issues']);
+  Object.assign(create.captured?.response ?? {}, { body: '{"issue":{"id":7}}' });
+  const steps = [create, ...[7, 123].map((id) => step(`PUT /issues/${id}.json`, ['issues']))];
+  expect(rowsOf(steps)).toEqual(['POST web:80/issues.json', 'PUT web:80/issues/*']);
+  const [, edit] = writesOf({ steps, reads: new Map() }, ['PUT /issues/*'], []);
+  expect([edit?.reason, edit?.template?.carried.map(({ source }) => source.label)]).toEqual([
+    null,
+    ['POST web:80/issues.json'],
+  ]);
+  expect(edit?.template?.captured.target).toMatch(/}\.json$/);
+});
+
 test('two long paths that differ only at their end can be chosen one by one', () => {
   const article = '/content-manager/collection-types/api::article.article/7/actions';
   const steps = ['publish', 'unpublish'].map((word) => step(`POST ${article}/${word}`, ['articles']));

@@ -87,6 +87,8 @@ const isWrite = ({ captured, changed }: Step, all: readonly Captured[]): boolean
   captured !== null &&
   (kindOf(captured) === 'write' ||
     (changed.length > 0 && (isCredentialWrite(captured) || storesPassword(captured, all))));
+/** A label shows an id below 100 if a format follows it. A row's name must be the same in the next run, which has other ids. */
+export const withoutShortIds = (label: string): string => label.replace(/\/\d+\.[a-z]+(?=$|[? ])/, '/*');
 const addressIn = (captured: Captured | null): string | null => captured && addressOf({ kind: 'write', captured });
 
 /** A label masks what may be a name or a secret, as in `/accounts/deposit`. */
@@ -108,7 +110,7 @@ const standsFor = (first: Step, other: Step): boolean =>
 function labelled(steps: readonly Step[]): { step: Step; label: string; shown: string | null }[] {
   const labels = labelWrites(
     steps.map(({ name, captured }) =>
-      addressedOf(addressIn(captured) ?? name, captured ?? { target: '', headers: [], body: '' }),
+      addressedOf(withoutShortIds(addressIn(captured) ?? name), captured ?? { target: '', headers: [], body: '' }),
     ),
   );
   const kept = new Map<string, Step[]>();

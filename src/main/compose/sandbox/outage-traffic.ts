@@ -2,6 +2,7 @@
 import type { Experiments } from '#core/compose/resilience/experiments/experiments.ts';
 import { connectionKey } from '#core/compose/resilience/edge.ts';
 import type { ResilienceOptions } from '../resilience/run-resilience.ts';
+import { withoutShortIds } from './learned-writes.ts';
 
 /** Each write that is tried takes seconds, and each that is chosen slows every check. */
 const [TRIED_MAX, CHOSEN_MAX] = [6, 3];
@@ -14,8 +15,9 @@ export async function chooseTraffic(
   const learned = await client.call('learning.propose', { preferred: [], rate }, { signal });
   const steps = learned.requests.flatMap(({ label, isWrite }) => (isWrite ? label : []));
   const candidates = (experiments?.setting.writes ?? [])
-    .flatMap(({ request: label, appended }, write) => {
-      if (!steps.includes(label) || experiments?.untested.has(write) !== false) return [];
+    .flatMap(({ request, appended }, write) => {
+      const label = steps.findLast((step) => withoutShortIds(step) === request);
+      if (label === undefined || experiments?.untested.has(write) !== false) return [];
       const reach = new Set(experiments.normalOf(write).calls.map(connectionKey));
       return { label, reach, appends: appended.length };
     })

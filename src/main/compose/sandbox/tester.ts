@@ -21,13 +21,11 @@ import type { RecordedEvent } from '#core/compose/resilience/recording/events.ts
 import type { Experiment, ExperimentPlan } from '#core/compose/resilience/recording/experiment-events.ts';
 import type { Bench } from './bench.ts';
 import { runExperiment } from './lab.ts';
+import { worksAgain, type Repeat } from './recovery.ts';
 
 /** Times with a resolution of a second must differ between two repeats, to be recognized. */
 const REPEAT_GAP_MS = 1_100;
-/** How long a service may take to work again, before and after Orrery restarts it. */
-const [RECOVERY_MS, RESTART_MS] = [20_000, 90_000];
 const RETRY_MS = 200;
-const REJECTIONS_MAX = 10;
 
 /** Either request may lose a race. */
 const hasWorked = (experiment: Experiment): boolean =>
@@ -253,24 +251,19 @@ export class Tester {
     const { experiments, bench, record } = this.#context;
     const normal = experiments.normalOf(write);
     const patience = (draft: Experiment): number => (experiments.judge(draft).kind === null ? 0 : jobsMs(normal));
-    const works = async (withinMs: number): Promise<boolean> => {
-      for (let [attempts, deadlineMs] = [1, Date.now() + withinMs]; Date.now() < deadlineMs; attempts += 1) {
-        const plain = await this.attempt({ write, sent: [write] }, patience);
-        bench.services.hasRestarted = false;
-        if (plain.responses[0]?.isAcknowledged && experiments.judge(plain).kind === null) return true;
-        const status = plain.responses[0]?.status ?? 0;
-        // No restart renews a token or a signature that has expired.
-        if (status >= 400 && status < 500 && attempts >= REJECTIONS_MAX)
-          throw new Error(`the write now gets status ${status} without a fault`);
-        await delay(RETRY_MS, undefined, { signal: bench.signal });
-      }
-      return false;
+    const repeat = async (): Promise<Repeat> => {
+      const plain = await this.attempt({ write, sent: [write] }, patience);
+      bench.services.hasRestarted = false;
+      const { isAcknowledged = false, status = null } = plain.responses[0] ?? {};
+      const isNormal = isAcknowledged && experiments.judge(plain).kind === null;
+      if (!isNormal) await delay(RETRY_MS, undefined, { signal: bench.signal });
+      return { status, isNormal };
     };
-    if (await works(bench.services.hasRestarted ? RESTART_MS : RECOVERY_MS)) return;
+    if (await worksAgain(repeat, bench.services.hasRestarted)) return;
     for (const service of new Set(normal.calls.filter(isWrite).map(({ from }) => from))) {
       for (const node of bench.services.nodesOf(service)) await bench.services.kill(node);
       record({ type: 'note', atMs: Date.now(), note: message('resilience.write.restarted', { service }) });
     }
-    if (!(await works(RESTART_MS))) throw new Error('the write no longer works without a fault');
+    if (!(await worksAgain(repeat, true))) throw new Error('the write no longer works without a fault');
   }
 }
