@@ -66,6 +66,15 @@ test('a read passes at once, and is reported with its end', () => {
   ]);
 });
 
+test.each([
+  ['columns', `SELECT DISTINCT "a"."id" FROM (SELECT ${'"Workflow"."name" AS "Workflow_name", '.repeat(120)}`, 'read'],
+  ['a value', `SELECT store_page('${'text '.repeat(900)}')`, 'write'],
+])('a SELECT that is cut off after %s', (_, sql, role) => {
+  const { query, calls } = connect();
+  query(sql);
+  expect(calls().map((call) => call.role)).toEqual([role]);
+});
+
 test('a read of the chosen name waits for its verdict', () => {
   const { gate, settled, urgent, send, query, calls, decide } = connect();
   query('SELECT id FROM orders');

@@ -30,6 +30,8 @@ const SQL_INTROSPECTION = /^SELECT\b.*(?:@@|\bpg_catalog\b|\bpg_type\b|\b(?:vers
 const SQL_SETTING = /^SELECT\s+(?:set_config|current_setting)\(/i;
 /** A SELECT from a table, or without parentheses. Any other one may call a function that writes. */
 const SQL_READ = /^[\s(]*(?:SELECT|WITH)\b(?:[^(]*$|.*\bFROM\s+[^\s(]+(?:\s|\)|$))/is;
+/** An ORM's list of columns can be so long that its FROM is not captured. A long value is redacted, and so does not count. */
+const COLUMN_LIST = /^[\s(]*SELECT\b.{3000}/is;
 const BEGIN = /^(?:BEGIN|START|MULTI)\b/;
 const COMMIT = /^(?:COMMIT|END|EXEC|commit|commitTransaction)\b/;
 const ROLLBACK = /^(?:ROLLBACK|DISCARD)\b/;
@@ -109,7 +111,9 @@ export function roleOf(protocol: TapProtocol, decoded: DecodedRequests, index: n
   const command = decoded.commands?.[index] ?? '';
   if (isSetup(protocol, decoded, index)) return BEGIN.test(command) ? 'begin' : 'setup';
   const query = decoded.queries?.[index];
-  const isRead = query ? SQL_READ.test(query.redacted) : isReadCommand(protocol, command);
+  const isRead = query
+    ? [SQL_READ, COLUMN_LIST].some((form) => form.test(query.redacted))
+    : isReadCommand(protocol, command);
   return isRead === true ? 'read' : 'write';
 }
 
