@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { message } from '../message.ts';
 import { writeFindingsOf } from '../result/write-findings.ts';
-import { at, call, inserted, Notes } from './experiments.testing.ts';
+import { at, call, inserted, Notes, updated } from './experiments.testing.ts';
 import { isConfirmed, writeRowsOf } from './write-results.ts';
 
 const [order, item] = [inserted('orders', { id: 1 }), inserted('items', { id: 1 })];
@@ -59,4 +59,16 @@ test.each([
     notes.run({ write, sent: [write] }, { rows: [row] });
   }
   expect(writeFindingsOf(writeRowsOf(notes.experiments, 0))).toHaveLength(count);
+});
+
+test('the proof begins with a missing row, and not with the reference to it', () => {
+  const notes = new Notes([{ request: 'PUT /pages', appended: [] }]);
+  const edit = (id: string) => updated('pages', { id: 1, version_id: 'a0' }, { version_id: id });
+  const rowsWith = (id: string) => ({ rows: [edit(id), inserted('versions', { id })] });
+  notes.learn(0, rowsWith('a1'), rowsWith('a2'));
+  const plan = { write: 0, sent: [0], action: at('cut-before', call('INSERT versions')) };
+  for (const id of ['a3', 'a4']) notes.run(plan, { rows: [edit(id)] });
+  notes.run({ write: 0, sent: [0] }, rowsWith('a5'));
+  const [weakness] = writeRowsOf(notes.experiments, 0)[0]?.cells[0]?.weaknesses ?? [];
+  expect(weakness?.differences.map(({ table }) => table)).toEqual(['versions', 'pages']);
 });

@@ -3,7 +3,7 @@ import { edgeText, serviceSubject } from '../edge.ts';
 import { logLineOf, type Logged } from '../logs/log-index.ts';
 import { formatRoundedMs, message, type ResilienceMessage } from '../message.ts';
 import type { Experiment, ExperimentPlan, Point, WriteFault } from '../recording/experiment-events.ts';
-import { columnOf } from './differences.ts';
+import { columnOf, type Difference } from './differences.ts';
 import { placeOf } from './encode.ts';
 import { planKey, type Experiments, type Recorded } from './experiments.ts';
 import { isSurplus } from './judge.ts';
@@ -224,7 +224,11 @@ function weaknessOf(experiments: Experiments, experiment: Recorded, cause: Cause
   const { write, action, responses, waitedMs, startMs } = experiment;
   const normal = experiments.normalOf(write);
   const { differences: all, logs, shown } = experiments.judge(experiment);
-  const { own = [], other = [] } = Object.groupBy(all, (one) =>
+  // Two random ids prove nothing; the missing row to which one refers does.
+  const isReference = (one: Difference): number =>
+    Number(one.column !== undefined && one.expected?.masked !== undefined);
+  const ordered = all.toSorted((a, b) => isReference(a) - isReference(b));
+  const { own = [], other = [] } = Object.groupBy(ordered, (one) =>
     cause.places.includes(placeOf(one)) ? 'own' : 'other',
   );
   const differences = cause.isShared && !logs ? own : [...own, ...other];
