@@ -8,6 +8,7 @@ import { lastingCallIn } from './lasting-calls.ts';
 import { callKey, isOnlyStamped, isWrite, type NormalOutcome, type UsualCall } from './normal-outcome.ts';
 import { isUpdatedByJob, messageInDoubt, occurrencesOf, tableOf } from './points.ts';
 import type { Cause } from './write-row.ts';
+import { withoutVersions } from './versions.ts';
 
 export type Judgement = {
   /** Null if the outcome is right. */
@@ -116,6 +117,7 @@ export function split(all: Difference[], counts: (difference: Difference) => boo
 export function judgeSingle(normal: NormalOutcome, experiment: Experiment): Judgement {
   const [model = experiment] = normal.repeats.slice(0, 2).toReversed();
   const [expected, seen] = [outcomeOf([normal], model), outcomeOf([normal], experiment)];
+  seen.changes = withoutVersions(normal, experiment, seen.changes);
   const [scope, unserved] = [scopeOf(expected.changes), unservedIn(normal, experiment)];
   const isCounter = (difference: Difference): boolean =>
     difference.op === 'insert' &&
