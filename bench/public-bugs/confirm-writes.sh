@@ -37,6 +37,21 @@ case $name in
   signup-orphan)
     pg "alter table users add check (email <> 'a@example.com')" >/dev/null
     log "$(status /signup '{"email":"a@example.com","password":"a","organisation":"a"}') leaves $(pg "select count(*) from organisations where name = 'a'") organisations" ;;
+  failed-reads)
+    # Arguments: a table, and a command whose first read of it is cancelled, as by a statement timeout.
+    failing() {
+      pg "begin; lock table $1; select pg_sleep(6); select pg_cancel_backend(pid) from pg_locks where not granted; select pg_sleep(1); commit" >/dev/null &
+      sleep 3; "${@:2}" >/dev/null; wait $!
+    }
+    failing customers send PATCH /customers/1 '{"font":"large"}'; log "settings: $(pg 'select settings from customers')"
+    failing customers status /subscriptions '{"email":"ada@example.invalid"}'; log "$(pg 'select count(*) from customers') customers"
+    status /hooks/payments '{"id":"a"}' >/dev/null
+    failing payments status /hooks/payments '{"id":"a"}'; log "$(pg "select count(*) from payments where event = 'a'") payments"
+    pg "insert into videos (title) values ('a')"; failing videos pg 'insert into jobs (video) values (2)'
+    sleep 1; log "the video is $(pg 'select state from videos where id = 2')"
+    compose stop -t 0 catalog
+    log "$(status /sync {}) leaves $(pg 'select count(*) from items') items"
+    log "$(status /orders '{"item":"a"}') leaves $(pg 'select count(*) from orders where cents = 0') free orders" ;;
   stale-cache)
     my 'create trigger slow before insert on price_index for each row set @slept = sleep(2)' >/dev/null
     send PUT /products/1 '{"name":"Teapot","price":5}' >/dev/null &

@@ -77,8 +77,9 @@ export class Writes {
   /** From now on, each experiment sends such a copy in the write's place. Returns what takes that back. */
   useFreshCopy(write: number, copy: FreshCopy): () => void {
     const entry = this.#entries[write];
-    if (entry) this.#entries[write] = { ...entry, copy, state: copy.state, successes: entry.successes.slice(0, 1) };
-    return () => void (entry && (this.#entries[write] = entry));
+    if (entry === undefined) return () => undefined;
+    this.#entries[write] = { ...entry, copy, state: copy.state, successes: entry.successes.slice(0, 1) };
+    return () => (this.#entries[write] = entry);
   }
 
   hiddenStoreOf(write: number): string | undefined {
