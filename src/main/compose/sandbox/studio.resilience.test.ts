@@ -8,7 +8,7 @@ const DEFECTS = {
   'POST /offers pair': 'Each request changes another row',
   'PUT /dancers/*/teacher pair': 'Each request changes another row',
   'POST /dancers/*/leave cut': 'Make all of these changes in one transaction',
-  'POST /auth/refresh twice': 'Both requests pass the check',
+  'POST /auth/refresh twice': 'Lock the row while reading it',
   'POST /recover twice': 'Both requests read before either writes',
   'POST /notices twice': 'Ids can be committed out of order',
   'POST /rosters cut': 'A lock or a limit that never expires',
