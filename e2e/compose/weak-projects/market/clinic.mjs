@@ -14,7 +14,7 @@ const exclusive = (table, query) => (body) =>
 const orNothing = (read) => (isFixed ? read : read.catch(() => undefined));
 
 export const clinicRoutes = {
-  async 'POST /patients/allergies'({ name }) {
+  async 'POST /allergies'({ name }) {
     const { allergies = [] } = (await orNothing(first(sql('select allergies from patients')))) ?? {};
     await sql('update patients set allergies = $1', [...allergies, name]);
     return [200];

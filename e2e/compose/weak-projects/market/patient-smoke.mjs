@@ -1,5 +1,5 @@
 // An ordinary smoke test of the routes in clinic.mjs that depend on a read.
 import { send } from './client.mjs';
 
-await send('POST', '/patients/allergies', { name: 'nuts' });
+await send('POST', '/allergies', { name: 'nuts' });
 await send('POST', '/checkups');

@@ -22,9 +22,9 @@ test(
     const clinic = openMarket('patient-smoke.mjs');
     const run = () => clinic.test('--faults', 'cut', '--arrival-timeout', '2s');
     const report = await run();
-    expect(checksIn(report, 'weak')).toEqual(['POST /patients/allergies cut']);
+    expect(checksIn(report, 'weak')).toEqual(['POST /allergies cut']);
     expect(checksIn(report, 'fine')).toEqual(['POST /checkups cut']);
     vi.stubEnv('FIXED', '1');
-    expect(checksIn(await run(), 'fine')).toEqual(['POST /patients/allergies cut', 'POST /checkups cut']);
+    expect(checksIn(await run(), 'fine')).toEqual(['POST /allergies cut', 'POST /checkups cut']);
   },
 );
