@@ -68,6 +68,7 @@ test('a read passes at once, and is reported with its end', () => {
 
 test.each([
   ['columns', `SELECT DISTINCT "a"."id" FROM (SELECT ${'"Workflow"."name" AS "Workflow_name", '.repeat(120)}`, 'read'],
+  ['parameters', `SELECT app.store_items(ARRAY[${'$1, '.repeat(1100)}$2])`, 'write'],
   ['a value', `SELECT store_page('${'text '.repeat(900)}')`, 'write'],
 ])('a SELECT that is cut off after %s', (_, sql, role) => {
   const { query, calls } = connect();

@@ -30,8 +30,8 @@ const SQL_INTROSPECTION = /^SELECT\b.*(?:@@|\bpg_catalog\b|\bpg_type\b|\b(?:vers
 const SQL_SETTING = /^SELECT\s+(?:set_config|current_setting)\(/i;
 /** A SELECT from a table, or without parentheses. Any other one may call a function that writes. */
 const SQL_READ = /^[\s(]*(?:SELECT|WITH)\b(?:[^(]*$|.*\bFROM\s+[^\s(]+(?:\s|\)|$))/is;
-/** An ORM's list of columns can be so long that its FROM is not captured. A long value is redacted, and so does not count. */
-const COLUMN_LIST = /^[\s(]*SELECT\b.{3000}/is;
+/** An ORM's select list may be truncated before its FROM. One that begins with a function call may write. */
+const LONG_SELECT_LIST = /^[\s(]*SELECT\s+(?![\w."]+\s*\()\S.{3000}/is;
 const BEGIN = /^(?:BEGIN|START|MULTI)\b/;
 const COMMIT = /^(?:COMMIT|END|EXEC|commit|commitTransaction)\b/;
 const ROLLBACK = /^(?:ROLLBACK|DISCARD)\b/;
@@ -112,7 +112,7 @@ export function roleOf(protocol: TapProtocol, decoded: DecodedRequests, index: n
   if (isSetup(protocol, decoded, index)) return BEGIN.test(command) ? 'begin' : 'setup';
   const query = decoded.queries?.[index];
   const isRead = query
-    ? [SQL_READ, COLUMN_LIST].some((form) => form.test(query.redacted))
+    ? SQL_READ.test(query.redacted) || (query.isTruncated && LONG_SELECT_LIST.test(query.redacted))
     : isReadCommand(protocol, command);
   return isRead === true ? 'read' : 'write';
 }
