@@ -32,11 +32,9 @@ const READS_MAX = 6;
 const READ_US_MAX = 5_000_000;
 const LATER_STATES_MAX = 3;
 
-export type LearnedWrite = Pick<Step, 'state' | 'sentMs' | 'appended' | 'appendedBefore'> & {
+export type LearnedWrite = Pick<Step, 'state' | 'sentMs' | 'appended' | 'changed' | 'appendedBefore'> & {
   /** The columns in which any step has replaced one value with another. */
   rewritten?: string[];
-  /** The tables that it has changed. */
-  changed?: string[];
   label: string;
   /** The request as it was sent, and its response then. Null if it cannot be sent again. */
   original: { request: ProjectRequest; response: HttpResponse } | null;
