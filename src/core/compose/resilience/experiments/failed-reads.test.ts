@@ -56,6 +56,11 @@ function kindOf(rows: RowChange[], { status = 200, isRetried = false, job = {} }
 test.each<[string, RowChange[], string | null]>([
   ['an overwritten value', [inserted('orders', order), profile('{b}')], 'false-success'],
   ['a second row where one was looked up', [...NORMAL, inserted('customers', { id: 4 })], 'false-success'],
+  [
+    'a default in another column',
+    [...NORMAL, updated('customers', { id: 3, language: 'fr' }, { language: 'en' })],
+    'false-success',
+  ],
   ['a deletion', [...NORMAL, deleted('items', { id: 2 })], 'false-success'],
   ['a zero', withOrder({ cents: 0 }), 'false-success'],
   ['a lost reference', withOrder({ customer_id: null }), 'false-success'],

@@ -86,9 +86,9 @@ export function judgeFailedRead(normal: NormalOutcome, experiment: Experiment): 
   if (!action || action.isInRepeat || !goesOnWithoutRead(normal, experiment)) return usual;
   const isDamage = (one: Difference): boolean => {
     if (normal.isQueue(one.store) || isJobRow(normal, one) || isOtherState(one)) return false;
-    if (one.column === undefined)
-      return one.type === 'extra' && (one.op === 'delete' || one.table === tableOf(action.point));
-    return one.type === 'value' && (one.op === 'update' || one.seen?.isZero === true || isKeyName(one.column));
+    if (one.type === 'extra') return one.op === 'delete' || one.table === tableOf(action.point);
+    if (one.type !== 'value' || one.column === undefined) return false;
+    return one.op === 'update' || one.seen?.isZero === true || isKeyName(one.column);
   };
   // A job that gives up after one failure leaves its record in another state.
   const isExcused = (one: Difference): boolean =>
