@@ -4,6 +4,7 @@ import type { ExperimentCall } from '../recording/experiment-events.ts';
 import { at, call, deleted, inserted, Notes, updated } from './experiments.testing.ts';
 import { readCutsOf, repeatedReadCutOf } from './failed-reads.ts';
 import { messageInDoubt } from './points.ts';
+import { writeRowsOf } from './write-results.ts';
 
 const read = (command: string, to: string) => call(command, { to, role: 'read' });
 const cutOf = (one: ExperimentCall) => ({ ...at('cut-before', one), isRead: true as const });
@@ -97,4 +98,16 @@ test('a read that the request has retried is cut for good', () => {
     );
   expect(nextAfter([lookup])).toBeNull();
   expect(nextAfter([lookup, lookup])).toMatchObject({ type: 'cut-always', isRead: true });
+});
+
+test.each([
+  ['first', {}, 'unclear'],
+  ['second', { isInRepeat: true as const }, 'fine'],
+])('a check in which the %s delivery does not make a chosen read again', (_, flags, state) => {
+  const [lookup, insert] = [call('SELECT customers'), call('INSERT orders')];
+  const notes = learned([lookup, insert], NORMAL);
+  notes.run({ write: 0, sent: [0], action: at('cut-before', insert) }, { rows: [], statuses: [500] });
+  notes.run({ write: 0, sent: [0], action: { ...cutOf(lookup), ...flags } }, { rows: NORMAL, isInForce: false });
+  notes.record({ type: 'write-tested', atMs: 0, write: 0, fault: 'cut' });
+  expect(writeRowsOf(notes.experiments, 0)[0]?.cells).toMatchObject([{ fault: 'cut', state }]);
 });

@@ -149,6 +149,9 @@ function earlierWeaknessesIn(experiments: Experiments, check: Check): WriteWeakn
   return weaknessesIn(earlier, { ...check, own });
 }
 
+/** A second delivery may rightly stop before a read, because it has been recognized. */
+const isMissedRead = ({ action }: Experiment): boolean => action?.isRead === true && !action.isInRepeat;
+
 function cellOf(experiments: Experiments, check: Check): WriteCell | null {
   const { write, fault, own } = check;
   const earlier = earlierWeaknessesIn(experiments, check);
@@ -177,7 +180,7 @@ function cellOf(experiments: Experiments, check: Check): WriteCell | null {
     return cell('unclear', message(`resilience.write.unmet.${fault === 'pair' ? 'twice' : fault}`));
   // A hold is also unmet if the service makes the second request wait, which is a correct design.
   const missed = unmet.flatMap((one) =>
-    one.action && !isRace(one) && one.action.type !== 'write-during' && meetsOutcome(normal, one)
+    one.action && !isRace(one) && one.action.type !== 'write-during' && (isMissedRead(one) || meetsOutcome(normal, one))
       ? commandOf(one.action.point)
       : [],
   );
