@@ -74,6 +74,16 @@ export class Tally {
     return this.totals.length === 0 ? 0 : Math.min(...this.totals.map(({ deficit }) => deficit));
   }
 
+  /** When a reading last showed more of one of its writes. */
+  get changedMs(): number {
+    const places = this.request.destinations.flatMap(({ key }) => this.#ledger.holdings.get(key) ?? []);
+    return maxOf(
+      places.flatMap(({ peaks, states }) =>
+        this.writes.map(({ serial }) => Math.max(peaks.get(serial)?.atMs ?? 0, states.get(serial)?.atMs ?? 0)),
+      ),
+    );
+  }
+
   /** Whether nothing more is expected to arrive. */
   get isComplete(): boolean {
     return this.unread.length === 0 && !this.writes.some(isIncomplete) && !this.lacksTotals;

@@ -26,6 +26,8 @@ const QUIET_MS = 1_200;
 const RESTLESS_MS = 4_000;
 /** How long a count waits for marks that have stopped arriving. They can be told apart later, so the run goes on. */
 const STALLED_MS = 8_000;
+/** The same if only failed writes are incomplete, and no job normally adds anything. It is enough to raise a suspicion. */
+const ABANDONED_MS = 3_000;
 /** No backlog is waited for longer than this, beyond the time that late writes get. */
 const PATIENCE_MS = 120_000;
 /** How long writes are sent between two readings of the counters under `cut`. */
@@ -227,9 +229,10 @@ export function* countWrites(run: Run, trial: number | null): Procedure {
     const isCounted = audit.destinations.some(({ counter }) => counter !== null);
     const quietMs = run.nowMs - Math.max(stoppedMs, changedMs(run));
     if (incomplete.length === 0) return !(isCounted && hasFailures) || lagMs === 0 || quietMs > lagMs;
-    return incomplete.some(({ lacksTotals, unread }) => lacksTotals && unread.length === 0)
-      ? waitedMs >= ledger.arrivalMs && quietMs >= BACKLOG_MS + POLL_MS
-      : quietMs >= Math.max(STALLED_MS, 3 * lagMs);
+    if (incomplete.some(({ lacksTotals, unread }) => lacksTotals && unread.length === 0))
+      return waitedMs >= ledger.arrivalMs && quietMs >= BACKLOG_MS + POLL_MS;
+    const isDue = ({ unread, acknowledged }: Tally): boolean => unread.length > 0 || acknowledged.some(isIncomplete);
+    return quietMs >= (lagMs === 0 && !incomplete.some(isDue) ? ABANDONED_MS : Math.max(STALLED_MS, 3 * lagMs));
   };
   yield* poll(run, () => scopeOf(audit.destinations, audit.jobTables), isSettled, ledger.periods.at(-1)?.endMs);
   run.record({ type: 'settled', trial });
@@ -251,7 +254,8 @@ export function* recount(run: Run): Procedure {
   const { ledger } = audit;
   const periods = ledger.periods.filter(({ trial }) => trial !== null);
   // A job that waits for its retry may yet repeat a write, and only a search finds where it waits.
-  const hasJobs = audit.brokers.size > 0 || audit.destinations.some(({ lagMs }) => lagMs > 0);
+  const isLagging = audit.destinations.some(({ lagMs }) => lagMs > 0);
+  const hasJobs = audit.brokers.size > 0 || isLagging;
   const isSearch = hasJobs && !run.isInterrupted && periods.some(({ writes }) => writes.length > 0);
   yield* run.perform({ type: 'count', scope: isSearch ? 'all' : scopeOf(marked), sinceMs: 0 });
   const queues = retryQueues(audit);
@@ -261,13 +265,14 @@ export function* recount(run: Run): Procedure {
     acknowledged.some(({ serial }) => queues.some(({ counts }) => counts.has(serial)));
   const open = (): Tally[] =>
     [...referenceTallies(audit), ...periods.flatMap((period) => talliesOf(audit, period))].filter(isOpen);
-  if (open().length === 0) return;
+  const awaited = open();
+  if (awaited.length === 0) return;
   const isSettled = (): boolean => {
     const readMs = Math.min(...marked.map(({ key }) => ledger.holdings.get(key)?.readMs ?? 0));
     const last = open().at(-1)?.period;
-    return (
-      last === undefined || (readMs - recoveredMs(last) >= ledger.arrivalMs && readMs - changedMs(run) >= BACKLOG_MS)
-    );
+    // Without a queue, the arrivals of other trials' writes are no sign of a backlog.
+    const movedMs = isLagging || queues.length > 0 ? changedMs(run) : maxOf(awaited.map((tally) => tally.changedMs));
+    return last === undefined || (readMs - recoveredMs(last) >= ledger.arrivalMs && readMs - movedMs >= BACKLOG_MS);
   };
   const scope = { marks: [...scopeOf(marked).marks, ...queues.map(({ place }) => place)], numbers: [] };
   if (!isSettled()) yield* poll(run, () => scope, isSettled, open()[0]?.writes[0]?.startMs);
