@@ -5,7 +5,7 @@
 import { z } from 'zod';
 import { exceeds, TOLERANCES } from '../../../shared/statistics.ts';
 import { pinnedDestination } from '../audit/pinned.ts';
-import { OVERDUE_MS } from '../claims/exposure.ts';
+import { OVERDUE_MS } from '../claims/earlier-wait.ts';
 import { isOnEdge, type ServiceEdge } from '../edge.ts';
 import { maxOf } from '../facts/calls.ts';
 import { isFailing, type OperationResult } from '../facts/operations.ts';

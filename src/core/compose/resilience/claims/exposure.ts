@@ -10,9 +10,8 @@ import { servedCalls } from '../facts/writes.ts';
 import { message } from '../message.ts';
 import type { Call } from '../recording/events.ts';
 import { holds, inconclusive, notApplicable, NETWORK_FAULTS, type Result, type Witness } from './claim.ts';
+import { OVERDUE_MS, SHORT_WAIT_MS, waitingAgain } from './earlier-wait.ts';
 
-/** A call that has waited this long has no timeout. The value is just above 30 s, the longest common one. */
-export const OVERDUE_MS = 33_000;
 /** The outage of a connection that is kept open. Common clients that limit their reconnects give up after 6 to 20 s. */
 export const LONG_OUTAGE_MS = 30_000;
 
@@ -35,12 +34,11 @@ const MESSAGE_FAULT_MS = 8_000;
 const FIRST_REQUESTS_MS = 700;
 
 /** How long to wait for requests that hang. No short fault is extended for a caller that is known to lack a timeout. */
-export const patienceMs = ({ known, fault, faultMs }: CheckFacts): number =>
-  known.has('no-timeout') && fault !== 'hung' && faultMs < LONG_OUTAGE_MS
-    ? 8_000
-    : fault === 'slow'
-      ? 29_000
-      : OVERDUE_MS;
+export function patienceMs(facts: CheckFacts): number {
+  const { known, fault, faultMs } = facts;
+  const isKnown = fault === 'hung' ? waitingAgain(facts) : known.has('no-timeout') && faultMs < LONG_OUTAGE_MS;
+  return isKnown ? SHORT_WAIT_MS : fault === 'slow' ? 29_000 : OVERDUE_MS;
+}
 
 /** The calls that the fault affected. */
 export const affectedCalls = (facts: CheckFacts): Call[] =>

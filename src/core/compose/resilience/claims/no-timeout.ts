@@ -43,7 +43,8 @@ import {
   type Claim,
   type Result,
 } from './claim.ts';
-import { firstUseMs, OVERDUE_MS, patienceMs, reconnectedReads, SAMPLES } from './exposure.ts';
+import { OVERDUE_MS, waitingAgain } from './earlier-wait.ts';
+import { firstUseMs, patienceMs, reconnectedReads, SAMPLES } from './exposure.ts';
 
 /** A call that has waited this much longer than the others' timeout may have none. */
 const TIMEOUT_MARGIN_MS = 2_000;
@@ -89,6 +90,9 @@ function everyCallEnds(facts: CheckFacts): Result {
     );
     return stillWaits(facts, part ?? (first.state === 'stuck' ? '.job' : ''), first.call);
   }
+
+  const again = waitingAgain(facts);
+  if (again) return stillWaits(facts, '.earlier', again);
 
   const longestMs = maxOf(waiting.map((call) => elapsedMs(call, endMs)));
   const waits = timed('resilience.said.waits', longestMs);
@@ -233,11 +237,11 @@ const lostTrack = ([lost]: readonly Call[]): Result =>
 
 function stillWaits(
   facts: CheckFacts,
-  kind: '' | '.job' | '.body' | '.login' | '.request' | '.worker',
+  kind: '' | '.earlier' | '.job' | '.body' | '.login' | '.request' | '.worker',
   call: Call,
 ): Result {
-  const { requests, during, edge } = facts;
-  const waitMs = elapsedMs(call, during.endMs);
+  const { requests, during, edge, earlierWait } = facts;
+  const waitMs = (kind === '.earlier' && earlierWait?.waitMs) || elapsedMs(call, during.endMs);
   const description = timed(`resilience.weak.no-timeout${kind}`, waitMs, { ...edgeOf(edge), name: nameOf(call) });
   const request = requests.findLast((one) => one.startMs <= call.startMs && isInFlightAt(one, during.endMs));
   const examples = request && kind !== '.job' && kind !== '.request' ? [request, call] : [call];
@@ -268,6 +272,11 @@ export const noTimeout: Claim = {
       '{from} still waits for {to} after {time}',
       '{from} attend encore {to} après {time}',
       '{from} sigue esperando a {to} tras {time}',
+    ],
+    'resilience.weak.no-timeout.earlier': [
+      '{from} still waits for {to} after {time}, as seen while {to} waited for a dependency',
+      '{from} attend encore {to} après {time}, comme observé quand {to} attendait une dépendance',
+      '{from} sigue esperando a {to} tras {time}, como se vio mientras {to} esperaba a una dependencia',
     ],
     'resilience.weak.no-timeout.worker': [
       '{from} waits for {to} until its worker is killed after {time}',

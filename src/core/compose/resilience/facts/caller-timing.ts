@@ -71,7 +71,10 @@ export function callerTiming(facts: CheckFacts): CallerTiming | null {
   return {
     requests: calls.length,
     givesUpAfterMs: median(timedOutCalls(facts).map((call) => elapsedMs(call))),
-    longestWaitMs: maxOf((queries.length > 0 ? queries : calls).map((call) => elapsedMs(call, during.endMs))),
+    longestWaitMs: maxOf(
+      (queries.length > 0 ? queries : calls).map((call) => elapsedMs(call, during.endMs)),
+      (facts.fault === 'hung' && facts.earlierWait?.waitMs) || 0,
+    ),
     attempts: expected === 0 ? null : forRequests.length / expected,
     pauseMs: median(backoffsMs(attempts, during.endMs)),
     longestPauseMs: maxOf(backoffsMs(attempts, during.endMs)),

@@ -33,6 +33,9 @@ export type Trial = Pick<EventOf<'trial'>, 'fault' | 'subjects' | 'atMs' | 'isFo
   open?: ReadonlySet<string>;
 };
 
+/** The names of a connection's calls that were overdue while another one hung, and how long they had waited. */
+export type EarlierWait = { names: ReadonlySet<string>; waitMs: number };
+
 export type CheckContext = {
   timeline: Timeline;
   normal: Normal;
@@ -43,6 +46,7 @@ export type CheckContext = {
   known: ReadonlySet<WeaknessKind>;
   /** The faults that this subject has met since the caller last started. */
   earlierFaults: FaultName[];
+  earlierWait: EarlierWait | undefined;
   /** The services that the operations of concurrent trials pass through. */
   company: ReadonlySet<string>;
   /** The connections on which the audit would see a lost or a repeated write. */
@@ -57,6 +61,7 @@ export class CheckFacts {
   readonly edge: ServiceEdge;
   readonly known: ReadonlySet<WeaknessKind>;
   readonly earlierFaults: FaultName[];
+  readonly earlierWait: EarlierWait | undefined;
   readonly company: ReadonlySet<string>;
   /** The connection under test. For a service or an idle connection, the caller's connections with traffic follow. */
   readonly usages: Usage[];
@@ -73,7 +78,7 @@ export class CheckFacts {
 
   constructor(context: CheckContext, usages: [Usage, ...Usage[]]) {
     const { timeline, normal, trial, subject, nowMs, known, company, audited } = context;
-    this.earlierFaults = context.earlierFaults;
+    [this.earlierFaults, this.earlierWait] = [context.earlierFaults, context.earlierWait];
     [this.timeline, this.normal, this.trial, this.fault, this.edge] = [timeline, normal, trial, trial.fault, subject];
     [this.known, this.company, this.nowMs, this.usages, this.usage] = [known, company, nowMs, usages, usages[0]];
     this.isAudited = (isService(subject) ? usages : usages.slice(0, 1)).some((usage) => audited.has(usage));

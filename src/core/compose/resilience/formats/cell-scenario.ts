@@ -7,7 +7,7 @@ import { scenarioProject } from '../../../shared/services/project.ts';
 import { formatDuration } from '../../../shared/format.ts';
 import { faultStep } from '../../../shared/scenario/record-scenario.ts';
 import type { ClusterSnapshot } from '../../../shared/state/cluster-snapshot.ts';
-import { OVERDUE_MS } from '../claims/exposure.ts';
+import { OVERDUE_MS } from '../claims/earlier-wait.ts';
 import { RECOVERY_MS } from '../claims/no-recovery.ts';
 import type { ServiceEdge } from '../edge.ts';
 import { DELAY_MS } from '../facts/check-facts.ts';

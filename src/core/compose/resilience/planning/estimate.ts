@@ -1,6 +1,6 @@
 /** Estimates how long the rest of a run takes. Pure. */
 import type { Destination } from '../audit/destinations.ts';
-import { OVERDUE_MS } from '../claims/exposure.ts';
+import { OVERDUE_MS } from '../claims/earlier-wait.ts';
 import { isDatabase, maxOf } from '../facts/calls.ts';
 import { DELAY_MS } from '../facts/check-facts.ts';
 import { isIdle, nextRequestWithinMs } from '../facts/traffic-pattern.ts';

@@ -1,6 +1,7 @@
 /** The faults of a resilience run: what each does, what it applies to, and how long it may take. Pure. */
 import type { FaultSpec } from '../../../shared/faults/fault.ts';
-import { LONG_OUTAGE_MS, OVERDUE_MS } from '../claims/exposure.ts';
+import { OVERDUE_MS } from '../claims/earlier-wait.ts';
+import { LONG_OUTAGE_MS } from '../claims/exposure.ts';
 import type { ServiceEdge } from '../edge.ts';
 import { DELAY_MS } from '../facts/check-facts.ts';
 import type { Usage } from '../facts/usage.ts';

@@ -1,7 +1,7 @@
 /** What a run would restart and roughly how long it would take, before it has observed any traffic. Pure. */
 import { OUTSIDE } from '../../../shared/services/traffic.ts';
 import { ARRIVAL_MS } from '../audit/ledger.ts';
-import { OVERDUE_MS } from '../claims/exposure.ts';
+import { OVERDUE_MS } from '../claims/earlier-wait.ts';
 import { HOST, type ServiceEdge } from '../edge.ts';
 import { SERVICE_FAULTS, type FaultName } from '../recording/events.ts';
 import { FAULTS } from './faults.ts';

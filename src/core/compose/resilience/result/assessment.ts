@@ -5,9 +5,10 @@ import { AuditedCheck } from '../audit/audited-check.ts';
 import { brokersOn, isAudited, servicesRead, writePath } from '../audit/write-path.ts';
 import { auditEvidence } from '../claims/audit-evidence.ts';
 import { isWeaknessKind } from '../claims/claims.ts';
+import { OVERDUE_MS, overdueUpstream } from '../claims/earlier-wait.ts';
 import { addEvidence, combine, verdictOf, type Attempt } from '../claims/verdict.ts';
 import { connectionKey, edgeText, isService, type ServiceEdge } from '../edge.ts';
-import { CheckFacts, type Trial } from '../facts/check-facts.ts';
+import { CheckFacts, type EarlierWait, type Trial } from '../facts/check-facts.ts';
 import { Normal } from '../facts/normal.ts';
 import { isIdle, isRare } from '../facts/traffic-pattern.ts';
 import type { Usage } from '../facts/usage.ts';
@@ -58,6 +59,7 @@ export class Assessment {
   readonly #explainer = new Explainer();
   readonly #trials = new Map<number, TrackedTrial>();
   readonly #checked = new Map<string, Checked[]>();
+  readonly #earlierWaits = new Map<string, EarlierWait>();
   /** By check, a claim that the runner had no means to test. */
   readonly #unseen = new Map<string, NonNullable<Cell['unseen']>[number]>();
 
@@ -112,10 +114,11 @@ export class Assessment {
       .filter(({ atMs, attempt }) => atMs > timeline.startedMs(subject.from) && attempt.cell.fault !== trial.fault)
       .map(({ attempt }) => attempt.cell.fault);
     const context = { timeline, normal, trial, subject, nowMs, known: this.known(subject, id), company: trial.company };
-    return new CheckFacts({ ...context, earlierFaults: [...new Set(earlierFaults)], audited: this.#audited }, [
-      first,
-      ...others,
-    ]);
+    const earlier = {
+      earlierFaults: [...new Set(earlierFaults)],
+      earlierWait: this.#earlierWaits.get(connectionKey(subject)),
+    };
+    return new CheckFacts({ ...context, ...earlier, audited: this.#audited }, [first, ...others]);
   }
 
   cell(subject: ServiceEdge, fault: FaultName): Cell | null {
@@ -258,8 +261,17 @@ export class Assessment {
     const check = this.audit.destinations.length === 0 ? null : new AuditedCheck(facts, this.audit);
     const [attempt, explain] = [verdictOf(facts), this.#explainer.forCheck(facts)];
     this.#checked.set(key, [...(this.#checked.get(key) ?? []), { trial: id, subject, atMs, attempt, check, explain }]);
+    if (trial.fault === 'hung' && facts.faultMs >= OVERDUE_MS) this.#noteUpstreamWaits(id, facts);
     this.timeline.forgetBefore(Math.min(trial.atMs, ...this.#active.map((other) => other.atMs)) - RETENTION_MS);
     this.version += 1;
+  }
+
+  #noteUpstreamWaits(id: number, { edge, usage: { services }, nowMs }: CheckFacts): void {
+    for (const { usage } of this.plan?.rows ?? []) {
+      const isUpstream = usage.from !== edge.from && services.has(usage.from) && !isIdle(usage.traffic);
+      const wait = isUpstream && overdueUpstream(this.facts(id, usage, nowMs));
+      if (wait) this.#earlierWaits.set(connectionKey(usage), wait);
+    }
   }
 
   /** A trial can fail after its checks have ended, when the project does not return to normal. */
