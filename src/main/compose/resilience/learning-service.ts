@@ -26,7 +26,7 @@ import { Notebook } from './learning-notebook.ts';
 import { LearningResults } from './learning-results.ts';
 import { Trials, type Trial } from './learning-trials.ts';
 import { WriteTrial } from './learning-write.ts';
-import { observeCalls } from './observed-calls.ts';
+import { observeCalls, untilLogging } from './observed-calls.ts';
 
 /** How long a run waits for a new login. */
 const LOGIN_TIMEOUT_MS = 15 * 60_000;
@@ -275,13 +275,12 @@ export class LearningService {
         gapMs: options.rate === undefined ? 0 : gapOfRate(options.rate),
       });
       const tried: [Noted, Trial][] = [];
-      // The taps take a moment to begin their log.
-      if (requests.length > 0) await delay(REPORTED_WITHIN_MS, undefined, { signal });
+      if (requests.length > 0) await untilLogging(client, nodes, signal);
       const startUs = Date.now() * 1_000;
       for (const noted of requests)
         if (noted.kind === 'write') tried.push([noted, await this.#tryWrite(noted, trials, client, options)]);
         else if (!(await hasOutsideJob(noted, trials, calls))) tried.push([noted, await trials.read(noted)]);
-      if (requests.length > 0) await delay(2 * REPORTED_WITHIN_MS, undefined, { signal });
+      await delay(Math.max(0, trials.respondedMs + 2 * REPORTED_WITHIN_MS - Date.now()), undefined, { signal });
       const name = (edge: ServiceEdge): string | null => nameOf(edge, nodes);
       const connections = await client.call('projects.connections', undefined, { signal });
       this.#connections = [...new Set(connections.flatMap((connection) => name(connection) ?? []))];

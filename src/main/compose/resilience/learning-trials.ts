@@ -39,6 +39,8 @@ export class Trials {
   readonly context: Context;
   /** Differs from every run's prefix, so that an audit does not count these copies. */
   readonly prefix = `zx${randomInt(36 ** 3, 36 ** 4).toString(36)}`;
+  /** When its last request ended. */
+  respondedMs = -Infinity;
   #lastSerial = 0;
   #sentMs = -Infinity;
 
@@ -100,6 +102,7 @@ export class Trials {
       if (waitMs > 0) await delay(waitMs, undefined, { signal });
       this.#sentMs = Date.now();
       const response = await fetchStep(step, request, nodes, { signal, defaultHeaders });
+      this.respondedMs = Date.now();
       signal.throwIfAborted();
       if (response === null || !isThrottled(response)) return response;
       waitMs = Math.max(gapMs, retryAfterMs(response.headers, Date.now()) || RETRY_MS);

@@ -1,6 +1,7 @@
 /** Collects the calls that the taps report. */
 import type { Client } from '#contract/contract.ts';
 import type { ObservedRequest } from '#core/compose/project/requests.ts';
+import { REPORTED_WITHIN_MS } from '#core/compose/resilience/facts/calls.ts';
 import { OUTSIDE } from '#core/shared/services/traffic.ts';
 import type { NodeSnapshot } from '#core/shared/state/cluster-snapshot.ts';
 
@@ -24,4 +25,17 @@ export function observeCalls(
   // Without captures, no request is seen to reach a service.
   collect().catch(() => undefined);
   return calls;
+}
+
+/** The taps take a moment to begin their log. Resolves when each has reported from it, or has had the time to. */
+export async function untilLogging(client: Client, nodes: readonly NodeSnapshot[], signal: AbortSignal): Promise<void> {
+  const silent = new Set(nodes.flatMap(({ node, measuring }) => (measuring?.state === 'on' ? node : [])));
+  const timed = AbortSignal.any([signal, AbortSignal.timeout(REPORTED_WITHIN_MS)]);
+  try {
+    for await (const { node } of client.stream('projects.captures', undefined, timed))
+      if (silent.delete(node) && silent.size === 0) return;
+  } catch {
+    // Without captures, no request is seen to reach a service.
+  }
+  signal.throwIfAborted();
 }
