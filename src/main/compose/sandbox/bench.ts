@@ -22,12 +22,14 @@ export type Bench = {
 
 /** An outcome is read when no call has followed for this long. If none is expected, it is enough that none is in flight. */
 export const [QUIET_MS, IDLE_MS] = [50, 1];
-export const POLL_MS = 5;
+export const POLL_MS = 2;
 /** An application that never falls quiet is read after this long. */
 export const BUSY_MS = 2_000;
 
 /** A call that has no response after this long may be waiting for a lock. */
 export const LOCKED_MS = 200;
+/** If it is the store's only call, any wait there is its own, so the store is asked this early. */
+const ALONE_MS = 25;
 /** A request is not being served if nothing happens for this long. */
 export const STALLED_MS = 2_000;
 
@@ -46,11 +48,11 @@ export async function hasStalled(
   idleMs: number,
   sinceMs = 0,
 ): Promise<boolean> {
-  const { ms, store } = gates.stallIn(setting.stores);
+  const { ms, store, isAlone } = gates.stallIn(setting.stores);
   const stalledMs = Math.min(ms, Date.now() - sinceMs);
   if (store === undefined) return stalledMs >= idleMs;
-  if (stalledMs < LOCKED_MS) return false;
-  if (stalledMs >= STALLED_MS || (await stores.mayWaitForLock(store))) return true;
+  if (stalledMs < (isAlone ? ALONE_MS : LOCKED_MS)) return false;
+  if (stalledMs >= STALLED_MS || ((await stores.hasLockWait(store)) ?? stalledMs >= LOCKED_MS)) return true;
   await delay(QUIET_MS, undefined, { signal });
   return false;
 }

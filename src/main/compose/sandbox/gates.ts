@@ -95,12 +95,11 @@ export class Gates {
     return isBusy || this.#transactions.isBusy(nowMs) ? 0 : nowMs - this.#activeMs;
   }
 
-  /** For how long nothing has happened, and the one of `stores` to which a call has been waiting meanwhile. */
-  stallIn(stores: readonly string[]): { ms: number; store: string | undefined } {
-    return {
-      ms: Date.now() - this.#activeMs,
-      store: this.#awaited.find(({ seen }) => stores.includes(seen.call.to))?.seen.call.to,
-    };
+  /** For how long nothing has happened, and the one of `stores` to which a call has been waiting meanwhile. `isAlone`: it serves no other. */
+  stallIn(stores: readonly string[]): { ms: number; store: string | undefined; isAlone: boolean } {
+    const store = this.#awaited.find(({ seen }) => stores.includes(seen.call.to))?.seen.call.to;
+    const served = [...this.#open.values()].filter(({ seen, isHeld }) => seen.call.to === store && !isHeld);
+    return { ms: Date.now() - this.#activeMs, store, isAlone: served.length === 1 };
   }
 
   /** Waits for the writes that these stores are executing now. On a busy disk, one commit can take seconds. */

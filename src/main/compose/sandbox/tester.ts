@@ -6,13 +6,14 @@ import { isWrite, type NormalOutcome } from '#core/compose/resilience/experiment
 import {
   areComplete,
   endsProcess,
+  endsWithResponse,
   jobsEndMs,
   jobsMs,
   patienceMs,
   referenceMs,
   tracesOf,
 } from '#core/compose/resilience/experiments/patience.ts';
-import { isFollowUp, isInterruption, isRace } from '#core/compose/resilience/experiments/points.ts';
+import { comparesReads, isFollowUp, isInterruption, isRace } from '#core/compose/resilience/experiments/points.ts';
 import { lagMsOf } from '#core/compose/resilience/experiments/replicas.ts';
 import { checkOf, isConfirmed, repeatsCut } from '#core/compose/resilience/experiments/write-results.ts';
 import { isSameCause, isSameSighting, type Cause } from '#core/compose/resilience/experiments/write-row.ts';
@@ -26,6 +27,9 @@ import { worksAgain, type Repeat } from './recovery.ts';
 /** Times with a resolution of a second must differ between two repeats, to be recognized. */
 const REPEAT_GAP_MS = 1_100;
 const RETRY_MS = 200;
+
+/** How long a wrong outcome gets to turn right. */
+type Wait = 'full' | 'brief' | 'none';
 
 /** Either request may lose a race. */
 const hasWorked = (experiment: Experiment): boolean =>
@@ -186,19 +190,31 @@ export class Tester {
     const write = experiments.parentOf(plan.write);
     const check = checkOf(experiments, plan);
     if (plan.action) this.#context.onFault?.(plan.action.point);
-    const suspect = await this.#runInForce(plan, false);
+    const suspect = await this.#runInForce(plan, 'full');
     const canConfirm = !isRace(plan) || (await this.#referToOrders(suspect));
     if (!canConfirm || this.#isListed(suspect)) return experiments.causesOf(suspect).length > 0;
     await this.#repeatReferences(plan);
     if (experiments.causesOf(suspect).length === 0) return false;
-    // A surplus ends the wait early, so it says nothing about how late the jobs may be.
-    if (!repeatsCut(experiments, suspect))
-      await this.#runInForce(plan, experiments.judge(suspect).kind !== 'repeated-write');
-    await this.#run({ write, sent: [write] }, true);
+    if (!repeatsCut(experiments, suspect)) await this.#runInForce(plan, this.#waitAfter(suspect));
+    await this.#run({ write, sent: [write] }, 'brief');
     if (isConfirmed(experiments, suspect))
       this.#confirmed.push(...experiments.causesOf(suspect).map((cause) => ({ write, check, cause })));
     else this.#timedOut.delete(tracesOf(suspect));
     return true;
+  }
+
+  /** How long its repeat has to wait. A surplus ends the wait early, so it says nothing about how late the jobs may be. */
+  #waitAfter(suspect: Experiment): Wait {
+    const { experiments } = this.#context;
+    const normals = suspect.sent.map((write) => experiments.normalOf(write));
+    if (
+      suspect.lateMs === 0 &&
+      !comparesReads(suspect) &&
+      !suspect.action?.isRetried &&
+      normals.every(endsWithResponse)
+    )
+      return 'none';
+    return experiments.judge(suspect).kind === 'repeated-write' ? 'full' : 'brief';
   }
 
   /** Whether the report already has all that is wrong with it. */
@@ -209,14 +225,14 @@ export class Tester {
   }
 
   /** A fault can miss its call by chance, or because an earlier experiment has left a service stuck. */
-  async #runInForce(plan: ExperimentPlan, followsWait: boolean): Promise<Recorded> {
-    const experiment = await this.#run(plan, followsWait);
+  async #runInForce(plan: ExperimentPlan, wait: Wait): Promise<Recorded> {
+    const experiment = await this.#run(plan, wait);
     if (experiment.isInForce) return experiment;
     await this.#recover(this.#context.experiments.parentOf(plan.write));
-    return this.#run(plan, followsWait);
+    return this.#run(plan, wait);
   }
 
-  async #run(plan: ExperimentPlan, followsWait: boolean): Promise<Recorded> {
+  async #run(plan: ExperimentPlan, wait: Wait): Promise<Recorded> {
     const { experiments, arrivalMs, bench } = this.#context;
     const write = experiments.parentOf(plan.write);
     if (bench.services.hasRestarted) await this.#recover(write);
@@ -231,14 +247,17 @@ export class Tester {
         this.#slowestRecoveryMs = Math.max(this.#slowestRecoveryMs, draft.waitedMs);
       wasWrong = judgement.kind !== null;
       const hasWaited =
-        followsWait || this.#timedOut.has(tracesOf(draft)) || (causes.length > 0 && this.#isListed(draft));
+        wait !== 'full' || this.#timedOut.has(tracesOf(draft)) || (causes.length > 0 && this.#isListed(draft));
       const circumstances = {
         arrivalMs,
         hasWaited,
         isKnown,
         slowestRecoveryMs: this.#slowestRecoveryMs,
       };
-      lastMs = draft.isInForce ? patienceMs(normal, draft, judgement, circumstances) : 0;
+      lastMs =
+        draft.isInForce && (wait !== 'none' || draft.lateMs > 0)
+          ? patienceMs(normal, draft, judgement, circumstances)
+          : 0;
       return Math.max(lastMs, isRace(plan) ? this.#jobsMs(plan) : 0);
     };
     const experiment = await this.#perform(plan, patience, this.#jobsMs(plan));

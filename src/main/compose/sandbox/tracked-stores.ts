@@ -7,7 +7,7 @@ import type { ReadableSystem } from '#protocol/store-reading.ts';
 import type { ReadableProject } from '../store-client/readable-servers.ts';
 import { StoreDirectory, type Store } from '../store-client/store-directory.ts';
 
-/** Calls other than `mayWaitForLock` run in turn. One that fails on some store rejects with `store-call-failed`, after it has ended on the others. */
+/** Calls other than `hasLockWait` run in turn. One that fails on some store rejects with `store-call-failed`, after it has ended on the others. */
 export type TrackedStores = {
   stores: { name: string; system: ReadableSystem; nodes: string[] }[];
   /** The stores that were found but cannot be tracked, and why. */
@@ -22,8 +22,8 @@ export type TrackedStores = {
   changes(): Promise<RowChange[]>;
   /** Keeps each statement that writes to PostgreSQL from ending, for this long or until the next call. */
   pause(ms: number): Promise<void>;
-  /** Whether a session of this store may be waiting for a lock. Only PostgreSQL and MySQL can rule that out. */
-  mayWaitForLock(name: string): Promise<boolean>;
+  /** Whether a session of this store is waiting for a lock. Only PostgreSQL and MySQL can tell. */
+  hasLockWait(name: string): Promise<boolean | undefined>;
   /** Leaves the triggers and change logs in the stores. */
   close(): Promise<void>;
 };
@@ -103,10 +103,10 @@ export async function trackStores(project: ReadableProject, login: Login): Promi
     restore: (state) => inTurn({ type: 'restore', state }).then(() => undefined),
     changes: () => inTurn({ type: 'changes' }),
     pause: (ms) => inTurn({ type: 'pause', ms }).then(() => undefined),
-    async mayWaitForLock(name) {
+    async hasLockWait(name) {
       const store = tracked.find((one) => one.name === name);
       const result = store && (await send(directory, store, { type: 'locks' }));
-      return result?.status !== 'done' || result.hasLockWait !== false;
+      return result?.status === 'done' ? result.hasLockWait : undefined;
     },
     close: () => directory.close(),
   };

@@ -17,8 +17,10 @@ import { derive } from './variants.ts';
 const LIMIT_MAX = 5;
 
 type Pair = [number, number];
-/** How another client sends the write. Without `copy`, it sends the same request. */
-type Client = { copy: FreshCopy | undefined; prepare(): Promise<ProjectRequest | undefined> };
+/** A request, and the state after the steps that lead up to it. */
+type Ready = { request: ProjectRequest; state: number };
+/** How another client sends the write. Without `copy`, it sends the same request. `ready` was prepared from the write's own state. */
+type Client = { copy: FreshCopy | undefined; prepare(): Promise<ProjectRequest | undefined>; ready?: Ready };
 /** Where two clients begin. `isLast`: an earlier step refuses the next one. `first` takes the place of the first client. */
 type Start = { client: Client; state: number; isLast: boolean; first?: ProjectRequest | FreshCopy | undefined };
 
@@ -117,11 +119,18 @@ function usersOf(context: Context, write: number, cart: Client | null): OtherUse
   return template ? otherUsersOf(template.history, template, isOwn) : [];
 }
 
-function preparationJobsMs({ bench, experiments }: Context, write: number, { client, state }: Start): number {
+/** Saves the state once the jobs of the steps have ended. One that is pending in a state would race with every experiment. */
+async function saveReady(
+  { bench, experiments }: Context,
+  write: number,
+  client: Client,
+  state: number,
+): Promise<number> {
   const steps = new Set(client.copy?.steps);
   const sent = bench.writes.learned.flatMap(({ template }, one) => (template && steps.has(template.noted) ? one : []));
   if (state !== bench.writes.stateOf(write)) sent.push(write);
-  return Math.max(0, ...sent.map((one) => jobsMs(experiments.normalOf(one))));
+  await untilQuiet(bench, Math.max(0, ...sent.map((one) => jobsMs(experiments.normalOf(one)))));
+  return bench.stores.save();
 }
 
 /** Two clients that are ready to send the write in `state`. Null if one of them cannot get there. */
@@ -132,13 +141,15 @@ async function twoClients(context: Context, write: number, start: Start): Promis
   const { copy, prepare } = client;
   if (copy && bench.writes.freshCopyOf(write))
     return [derive(context, write, start.first ?? copy, state, last), derive(context, write, copy, state)];
+  const pairOf = (first: ProjectRequest | FreshCopy, second: Ready): Pair => [
+    derive(context, write, first, second.state, last),
+    derive(context, write, second.request, second.state),
+  ];
+  if (start.first && client.ready) return pairOf(start.first, client.ready);
   await restore(bench, state);
-  const [first, second] = [start.first ?? (await prepare()), await prepare()];
-  // A job that is pending in a state would race with every experiment.
-  await untilQuiet(bench, preparationJobsMs(context, write, start));
-  if (!first || !second) return null;
-  const ready = await bench.stores.save();
-  return [derive(context, write, first, ready, last), derive(context, write, second, ready)];
+  const [first, request] = [start.first ?? (await prepare()), await prepare()];
+  const ready = await saveReady(context, write, client, state);
+  return first && request ? pairOf(first, { request, state: ready }) : null;
 }
 
 /**
@@ -165,6 +176,8 @@ async function lastItemOf(
   while (states.length <= repeatsMax) {
     const [state, request] = [await stores.save(), await client.prepare()];
     isLast = !request;
+    if (request && states.length === 0 && client.copy?.steps.length && !writes.freshCopyOf(write))
+      client.ready = { request, state: await saveReady(context, write, client, writes.stateOf(write)) };
     if (!request || states.length === left || !(await writes.send(write, { request })).response.isAcknowledged) break;
     await untilQuiet(bench, 0, endsWithResponse(normal) ? IDLE_MS : QUIET_MS);
     if (!hasJobs(normal) && (await changedPlaces()) === 0) break;
