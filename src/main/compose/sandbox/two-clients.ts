@@ -38,8 +38,11 @@ function stocksOf({ experiments, bench }: Context, write: number): { place: stri
     .filter(({ count }) => count >= 1 && count <= ITEMS_MAX);
 }
 
-const limitsIn = ({ bench }: Context, write: number, step: Noted): number[] =>
-  limitsOf(step.captured.body, bench.writes.learned[write]?.template?.captured.body ?? '');
+/** A template has placeholders for the ids of other records, which are no limits. */
+function limitsIn({ bench: { writes } }: Context, write: number, step: Noted): number[] {
+  const { captured } = writes.learned.find(({ template }) => template?.noted === step)?.template ?? step;
+  return limitsOf(captured.body, writes.learned[write]?.template?.captured.body ?? '');
+}
 
 /** The steps that have created the records to which the write refers. */
 const suppliersOf = ({ bench }: Context, write: number): Noted[] =>
