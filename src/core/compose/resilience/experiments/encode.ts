@@ -26,6 +26,22 @@ function identityOf({ key, before, after }: RowChange): Cell {
   return identity.length === 1 ? (identity[0] ?? null) : identity.join(', ');
 }
 
+/** A table without a key shows an update as a deletion and an insertion. Two that differ only in their times are one row. */
+function withRenewedTimes(rows: readonly RowChange[]): RowChange[] {
+  const steadyIn = ({ before, after }: RowChange) =>
+    Object.entries(after ?? before ?? {}).filter(([, value]) => !TIME.test(String(value)));
+  const groups = Map.groupBy(rows, (row, index) =>
+    row.key.length > 0 ? index : JSON.stringify([placeOf(row), steadyIn(row)]),
+  );
+  return [...groups.values()].flatMap((same) => {
+    const { removed = [], added = [] } = Object.groupBy(same, ({ after }) => (after ? 'added' : 'removed'));
+    const renewed = removed
+      .slice(0, added.length)
+      .map((row, index) => ({ ...row, key: steadyIn(row).map(([name]) => name), after: added[index]?.after ?? null }));
+    return [...renewed, ...removed.slice(renewed.length), ...added.slice(renewed.length)];
+  });
+}
+
 export const placeOf = ({ store, table }: Pick<Change, 'store' | 'table'>): string => `${store}: ${table}`;
 
 /** The existing rows that are updated or deleted, and so locked. */
@@ -72,7 +88,7 @@ export class Values {
         before === null && after !== null && name in after && more.length === 0 ? String(after[name]) : [],
       ),
     );
-    return rows.flatMap((row) => {
+    return withRenewedTimes(rows).flatMap((row) => {
       const { store, table, key, before, after } = row;
       const whole = after ?? before ?? {};
       if (key[0] === 'key' && whole['expires'] === true) return [];
@@ -110,6 +126,7 @@ export class Values {
           ...(before !== null && { from: this.#idOf(from) }),
           to: this.#idOf(to),
           ...(before !== null && from === null && { wasNull: true as const }),
+          ...(typeof from !== 'string' && Boolean(from) && { wasSet: true as const }),
           ...(masked !== null && { masked: this.#idOf(masked) }),
           ...(edit !== null && { edit: this.#idOf(edit) }),
           ...(typeof from === 'number' && typeof to === 'number' && { by: Number((to - from).toPrecision(12)) }),

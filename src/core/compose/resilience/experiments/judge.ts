@@ -8,6 +8,7 @@ import { lastingCallIn } from './lasting-calls.ts';
 import { callKey, isOnlyStamped, isWrite, type NormalOutcome, type UsualCall } from './normal-outcome.ts';
 import { isUpdatedByJob, messageInDoubt, occurrencesOf, tableOf } from './points.ts';
 import type { Cause } from './write-row.ts';
+import { transientIn } from './undone-steps.ts';
 import { withoutVersions } from './versions.ts';
 
 export type Judgement = {
@@ -118,7 +119,9 @@ export function judgeSingle(normal: NormalOutcome, experiment: Experiment): Judg
   const [model = experiment] = normal.repeats.slice(0, 2).toReversed();
   const [expected, seen] = [outcomeOf([normal], model), outcomeOf([normal], experiment)];
   seen.changes = withoutVersions(normal, experiment, seen.changes);
-  const [scope, unserved] = [scopeOf(expected.changes), unservedIn(normal, experiment)];
+  const [transient, unserved] = [transientIn(normal.calls, seen.changes), unservedIn(normal, experiment)];
+  const scope = scopeOf([...expected.changes, ...transient]);
+  const halfway = scopeOf(transient.filter(({ table }) => unserved.some((call) => tableOf(call) === table)));
   const isCounter = (difference: Difference): boolean =>
     difference.op === 'insert' &&
     unserved.length === 0 &&
@@ -140,7 +143,9 @@ export function judgeSingle(normal: NormalOutcome, experiment: Experiment): Judg
   });
   // A retry may also take a second free row.
   const isOnlyMore = differences.every(({ type }) => type === 'extra');
-  const surplus = differences.filter((difference) => isOnlyMore || isSurplus(difference) || isCounter(difference));
+  const surplus = differences.filter(
+    (one) => (isOnlyMore || isSurplus(one) || isCounter(one)) && !(one.op !== 'call' && isIn(halfway, one)),
+  );
   if (surplus.length > 0) return { kind: 'repeated-write', differences: surplus, remarks };
   if (differences.length === 0) return { kind: null, differences: [], remarks };
   // A session that begins with the request is no part of what the request was sent for.
@@ -201,10 +206,13 @@ export function judgeRace(
     orders.flatMap((same) => volatileColumns(same.map((one) => outcomeOf(normals, one).changes))),
   );
   const outcomeIn = (one: Experiment): Outcome => outcomeOf(normals, one, volatile);
-  const scope = scopeOf(references.flatMap((reference) => outcomeIn(reference).changes));
   const acknowledgedIn = ({ sent, responses }: Experiment): number[] =>
     sent.filter((_, index) => responses[index]?.isAcknowledged);
   const [seen, acknowledged] = [outcomeIn(experiment), acknowledgedIn(experiment)];
+  const scope = scopeOf([
+    ...references.flatMap((reference) => outcomeIn(reference).changes),
+    ...normals.flatMap(({ calls }) => transientIn(calls, seen.changes)),
+  ]);
   const nothing = { ...experiment, sent: [], changes: [], calls: [] };
   const alone = experiment.sent.flatMap((write) =>
     references

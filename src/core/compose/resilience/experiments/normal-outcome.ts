@@ -5,6 +5,7 @@ import type { Change, ChangedCell, Experiment, ExperimentCall, Point } from '../
 import { columnOf, differencesOf, STAMP, volatileColumns, type Difference } from './differences.ts';
 import { placeOf } from './encode.ts';
 import { Interchangeable } from './interchangeable.ts';
+import { replacesRows } from './undone-steps.ts';
 
 export type Setting = Omit<EventOf<'sandbox'>, 'type'>;
 /** A write call that every plain repeat has made. */
@@ -114,7 +115,9 @@ export class NormalOutcome {
       ),
     );
     const places = new Set(this.effect.map(placeOf));
-    this.touched = new Set(two.flatMap((change) => (places.has(placeOf(change)) ? [] : change.table)));
+    this.touched = new Set(
+      two.flatMap((change) => (places.has(placeOf(change)) || replacesRows(this.calls, change) ? [] : change.table)),
+    );
     this.lateMs = Math.max(first?.lateMs ?? 0, second?.lateMs ?? 0);
   }
 

@@ -23,6 +23,8 @@ const cell = z.object({
   by: number.exactOptional(),
   /** The column of an existing row had no value. */
   wasNull: flag,
+  /** It was true, or a number other than zero. */
+  wasSet: flag,
   /** A boolean or a single word, as a state would be. */
   isLabel: flag,
   /** It holds a timestamp, or a number that could be one. */

@@ -1,0 +1,10 @@
+name: undone-steps-${V}
+services:
+  db: { extends: { file: ../common.yaml, service: db }, volumes: [/tmp] }
+  api:
+    image: ${ORRERY_IMAGE}
+    extends: { file: ../common.yaml, service: node }
+    command: undone-steps/api.js
+    restart: unless-stopped
+    depends_on: { db: { condition: service_healthy } }
+    ports: ['127.0.0.1:24152:8000']
