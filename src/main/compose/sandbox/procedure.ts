@@ -6,7 +6,7 @@ import { followUpHoldsOf, staleEditsOf } from '#core/compose/resilience/experime
 import { mayFollow, type TimedCall } from '#core/compose/resilience/experiments/late-jobs.ts';
 import { mayLockOut } from '#core/compose/resilience/experiments/left-locks.ts';
 import { pairsOf, unpreparedPairsOf } from '#core/compose/resilience/experiments/pairs.ts';
-import { endsProcess } from '#core/compose/resilience/experiments/patience.ts';
+import { endsProcess, RESPONSE_TIMEOUT_MS } from '#core/compose/resilience/experiments/patience.ts';
 import {
   cacheCutsOf,
   cacheHoldsOf,
@@ -22,8 +22,13 @@ import {
 } from '#core/compose/resilience/experiments/points.ts';
 import { lagsOf } from '#core/compose/resilience/experiments/replicas.ts';
 import { readsShowing, showsSecond } from '#core/compose/resilience/experiments/stale-reads.ts';
-import { encryptedEdgesOf, failingInRaces, listOf } from '#core/compose/resilience/experiments/write-results.ts';
-import { message, type ResilienceMessage } from '#core/compose/resilience/message.ts';
+import {
+  encryptedEdgesOf,
+  failingInRaces,
+  listOf,
+  strandedByCuts,
+} from '#core/compose/resilience/experiments/write-results.ts';
+import { message, timed, type ResilienceMessage } from '#core/compose/resilience/message.ts';
 import type { Experiment, ExperimentPlan, WriteFault } from '#core/compose/resilience/recording/experiment-events.ts';
 import { LateJobSearch } from './late-job-search.ts';
 import { Learner } from './learner.ts';
@@ -83,6 +88,8 @@ export class Procedure {
     for (const names of unpreparedPairsOf(experiments)) this.#note(message('resilience.write.unprepared', names));
     const request = failingInRaces(experiments).join(', ');
     if (request) this.#note(message('resilience.write.failing', { request }));
+    const stranded = strandedByCuts(experiments).join(', ');
+    if (stranded) this.#note(timed('resilience.write.stranded', RESPONSE_TIMEOUT_MS, { request: stranded }));
     const canKill = (service: string): boolean => bench.services.nodesOf(service).length > 0;
     await this.#forEach((write) =>
       this.#check(write, 'kill', () => this.#interrupt(write, killsOf(experiments.normalOf(write), canKill))),

@@ -1,6 +1,7 @@
 /** The writes that experiments send, each with the state from which it starts. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { HOST, type ServiceEdge } from '#core/compose/resilience/edge.ts';
+import { RESPONSE_TIMEOUT_MS } from '#core/compose/resilience/experiments/patience.ts';
 import type { Read } from '#core/compose/resilience/experiments/stale-reads.ts';
 import type { Experiment, ExperimentPlan } from '#core/compose/resilience/recording/experiment-events.ts';
 import { markOf } from '#core/compose/resilience/recording/reading.ts';
@@ -10,7 +11,6 @@ import type { ResilienceOptions } from '../resilience/run-resilience.ts';
 import type { FreshCopy, Prepared } from './fresh-copies.ts';
 import type { LearnedWrite } from './learned-writes.ts';
 
-const RESPONSE_TIMEOUT_MS = 30_000;
 /** How often a throttled request is sent again, and how far apart. */
 const [THROTTLED_ATTEMPTS, THROTTLED_MS] = [30, 3_000];
 /** The original's response, and those of the first two repeats, which have no fault. */

@@ -4,6 +4,7 @@ import type { Change, Experiment } from '../recording/experiment-events.ts';
 import type { WeaknessKind } from '../weakness-kind.ts';
 import { columnOf, compareCounts, differencesOf, volatileColumns, type Difference } from './differences.ts';
 import { placeOf } from './encode.ts';
+import { isWithdrawn, recordsFailure } from './failure-records.ts';
 import { lastingCallIn } from './lasting-calls.ts';
 import { callKey, isOnlyStamped, isWrite, type NormalOutcome, type UsualCall } from './normal-outcome.ts';
 import { isUpdatedByJob, messageInDoubt, occurrencesOf, tableOf } from './points.ts';
@@ -172,7 +173,7 @@ export function judgeSingle(normal: NormalOutcome, experiment: Experiment): Judg
   // A row in another state than usual, such as an unpaid order, records the failure honestly.
   const isHonest = differences.some(isOtherState);
   // A timestamp may be the first use of a token, which any request leaves.
-  const isClean = kept.every(isOnlyStamped);
+  const isClean = kept.every((change) => isOnlyStamped(change) || isWithdrawn(change, expected.changes));
   if (isClean && lastingCallIn(normal, experiment)) return { kind: 'partial-write', differences, remarks };
   if (isClean || isHonest) return { kind: null, differences: [], remarks };
   const isLogged = kept.every((change) => change.op === 'insert' && normal.setting.logs?.includes(placeOf(change)));
@@ -209,10 +210,15 @@ export function judgeRace(
   const acknowledgedIn = ({ sent, responses }: Experiment): number[] =>
     sent.filter((_, index) => responses[index]?.isAcknowledged);
   const [seen, acknowledged] = [outcomeIn(experiment), acknowledgedIn(experiment)];
-  const scope = scopeOf([
-    ...references.flatMap((reference) => outcomeIn(reference).changes),
-    ...normals.flatMap(({ calls }) => transientIn(calls, seen.changes)),
-  ]);
+  const usual = references.flatMap((reference) => outcomeIn(reference).changes);
+  const scope = scopeOf([...usual, ...normals.flatMap(({ calls }) => transientIn(calls, seen.changes))]);
+  const hasLoser = acknowledged.length < experiment.sent.length;
+  const records = seen.changes.filter((change) => hasLoser && recordsFailure(change, usual)).map(placeOf);
+  const isRecord = (one: Difference): boolean =>
+    one.op === 'insert' &&
+    one.type === 'extra' &&
+    one.column === undefined &&
+    one.seen - one.expected <= records.filter((place) => place === placeOf(one)).length;
   const nothing = { ...experiment, sent: [], changes: [], calls: [] };
   const alone = experiment.sent.flatMap((write) =>
     references
@@ -232,6 +238,7 @@ export function judgeRace(
         compare(outcomeIn(reference), seen),
         (difference) =>
           isIn(scope, difference) &&
+          !isRecord(difference) &&
           !normals.some(
             (normal) =>
               normal.isQueue(difference.store) || isJobRow(normal, difference) || isMerged(normal, difference),

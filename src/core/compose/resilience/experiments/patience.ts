@@ -6,6 +6,7 @@ import { holdsTime } from './left-locks.ts';
 import { callKey, isWrite, type NormalOutcome } from './normal-outcome.ts';
 import { comparesReads, hasJobs, isRace, meetsJob } from './points.ts';
 
+export const RESPONSE_TIMEOUT_MS = 30_000;
 /** Most workers poll at least this often. */
 export const POLL_PERIOD_MS = 2_200;
 /** For work that a service finishes after its response. */

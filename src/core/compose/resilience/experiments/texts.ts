@@ -335,6 +335,11 @@ const coverage: Texts = {
     'une erreur du serveur avec une requête simultanée, sans être un point faible si les données restent justes : {request}',
     'un error del servidor junto a una petición simultánea, que no es un punto débil si los datos quedan bien: {request}',
   ],
+  'resilience.write.stranded': [
+    'no response within {time} after one of its calls was cut, which counts as a failure: {request}',
+    'aucune réponse en {time} après la coupure d’un de ses appels, ce qui compte comme un échec : {request}',
+    'sin respuesta en {time} tras cortar una de sus llamadas, lo que cuenta como un fallo: {request}',
+  ],
   'resilience.write.unprepared': [
     '{request} was not raced against {other}, because an earlier step of one of them was refused',
     '{request} n’a pas été envoyée en même temps que {other}, car une étape antérieure de l’une a été refusée',

@@ -8,6 +8,7 @@ import { placeOf } from './encode.ts';
 import { planKey, type Experiments, type Recorded } from './experiments.ts';
 import { isSurplus } from './judge.ts';
 import { isWrite, type NormalOutcome } from './normal-outcome.ts';
+import { RESPONSE_TIMEOUT_MS } from './patience.ts';
 import { comparesReads, isRace, meetsOutcome } from './points.ts';
 import { remedyOf } from './remedy.ts';
 import { readsShowing } from './stale-reads.ts';
@@ -106,6 +107,15 @@ export const failingInRaces = (experiments: Experiments): string[] =>
       .flatMap((one) =>
         requestsOf(experiments, { ...one, sent: one.sent.filter((_, index) => isServerError(one.responses[index])) }),
       ),
+  );
+
+/** The requests that got no response at all after a cut, although their service kept running. */
+export const strandedByCuts = (experiments: Experiments): string[] =>
+  distinct(
+    experiments.all
+      .filter((one) => experiments.faultOf(one) === 'cut' && !one.hasCrashed && one.responses[0]?.status === null)
+      .filter(({ startMs, endMs, waitedMs }) => endMs - waitedMs - startMs >= RESPONSE_TIMEOUT_MS)
+      .flatMap((one) => requestsOf(experiments, one)),
   );
 
 /** The connections to stores on which the writes' calls have no name. */

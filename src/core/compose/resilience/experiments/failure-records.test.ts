@@ -1,0 +1,46 @@
+import { expect, test } from 'vitest';
+import type { Row, RowChange } from '#protocol/store-changes.ts';
+import { at, call, inserted, Notes, updated } from './experiments.testing.ts';
+import { strandedByCuts } from './write-results.ts';
+
+const order = (id: number, more: Row = {}) => inserted('orders', { id, state: 'paid', deleted_at: null, ...more });
+const stock = (left: number) => updated('items', { id: 1, stock: 1 }, { stock: left });
+const DELETED = { deleted_at: '2026-01-01 10:00:00' };
+const [INSERT, TAKE] = [call('INSERT orders'), call('UPDATE items')];
+const NORMAL = [order(70), stock(0)];
+const CUT = { write: 0, sent: [0], action: at('cut-before', TAKE) };
+const learned = () =>
+  new Notes([{ request: 'POST /', appended: [] }]).learn(0, { rows: NORMAL, calls: [INSERT, TAKE] });
+
+test.each<[string, RowChange[], string | null]>([
+  ['marks its new row as deleted', [order(70, DELETED)], null],
+  ['does so, and keeps the stock lowered', [order(70, DELETED), stock(0)], 'partial-write'],
+  ['leaves its new row as it is', [order(70)], 'partial-write'],
+])('a failed request that %s', (_, rows, kind) => {
+  const notes = learned();
+  expect(notes.experiments.judge(notes.run(CUT, { rows, calls: [INSERT], statuses: [500] })).kind).toBe(kind);
+});
+
+test.each<[string, RowChange[], number, string | null]>([
+  ['fails, and marks its row as deleted', [...NORMAL, order(71, DELETED)], 409, null],
+  ['fails, and gives its row another state', [...NORMAL, order(71, { state: 'reverted' })], 409, null],
+  ['fails, and leaves its row as it is', [...NORMAL, order(71)], 409, 'race'],
+  ['fails, and has marked only one of two rows', [...NORMAL, order(71, DELETED), order(72)], 409, 'race'],
+  ['fails, and keeps the stock lowered', [order(70), stock(-1), order(71, DELETED)], 409, 'race'],
+  ['succeeds with a row in another state', [...NORMAL, order(71, { state: 'reverted' })], 200, 'race'],
+])('a race whose second request %s', (_, rows, status, kind) => {
+  const [notes, plan] = [learned(), { write: 0, sent: [0, 0] }];
+  notes.run(plan, { rows: NORMAL, statuses: [200, 409] });
+  const race = notes.run({ ...plan, action: at('hold', INSERT) }, { rows, statuses: [200, status] });
+  expect(notes.experiments.judge(race).kind).toBe(kind);
+});
+
+test.each([
+  [30_000, ['POST /']],
+  [40, []],
+])('a request whose connection ends without a response %i ms after a cut', (ms, stranded) => {
+  const notes = learned();
+  const cut = notes.run(CUT, { rows: [] });
+  Object.assign(cut, { responses: [{ status: null, isAcknowledged: false }], endMs: cut.startMs + cut.waitedMs + ms });
+  expect(strandedByCuts(notes.experiments)).toEqual(stranded);
+});
