@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import type { Row, RowChange } from '#protocol/store-changes.ts';
+import { writeFindingsOf } from '../result/write-findings.ts';
 import { at, call, inserted, Notes, updated } from './experiments.testing.ts';
-import { strandedByCuts } from './write-results.ts';
+import { strandedByCuts, writeRowsOf } from './write-results.ts';
 
 const order = (id: number, more: Row = {}) => inserted('orders', { id, state: 'paid', deleted_at: null, ...more });
 const stock = (left: number) => updated('items', { id: 1, stock: 1 }, { stock: left });
@@ -43,4 +44,27 @@ test.each([
   const cut = notes.run(CUT, { rows: [] });
   Object.assign(cut, { responses: [{ status: null, isAcknowledged: false }], endMs: cut.startMs + cut.waitedMs + ms });
   expect(strandedByCuts(notes.experiments)).toEqual(stranded);
+});
+
+test.each([
+  ['takes it back otherwise', [], 'doubt', 1],
+  ['never takes it back', undefined, 'transaction', 2],
+])('two writes that keep a step whose response is lost, if each %s', (_, left, remedy, count) => {
+  const tables = ['orders', 'invoices'];
+  const notes = new Notes(tables.map((table) => ({ request: `POST /${table}`, appended: [] })));
+  for (const [write, table] of tables.entries()) {
+    const [first, second] = [call(`INSERT ${table}`), call(`INSERT ${table}_lines`)];
+    const normal = { rows: [table, `${table}_lines`].map((name) => inserted(name, { id: 1 })), calls: [first, second] };
+    const half = { rows: normal.rows.slice(0, 1), calls: [first], statuses: [500] };
+    const undoing = [first, { ...second, isUnserved: true as const }, call(`DELETE ${table}`, { write: 'once' })];
+    notes.learn(write, normal);
+    for (let run = 0; run < 2; run += 1) notes.run({ write, sent: [write], action: at('cut-after', first) }, half);
+    notes.run({ write, sent: [write] }, normal);
+    notes.run(
+      { write, sent: [write], action: at('cut-before', second) },
+      left ? { ...half, rows: left, calls: undoing } : half,
+    );
+  }
+  const findings = writeFindingsOf(writeRowsOf(notes.experiments, 0));
+  expect(findings.map(({ fix }) => fix[0]?.text)).toEqual(Array(count).fill(`resilience.write.fix.${remedy}`));
 });

@@ -30,6 +30,20 @@ function storesJob(experiments: Experiments, write: number, service?: string): b
   return calls.some((call) => isWrite(call) && !call.isJob && !polls.has(callKey(call)) && polled.has(tableOf(call)));
 }
 
+/** Whether the write takes its steps back whenever a call has not been served, and so fails only at one whose response is lost. */
+function missesOnlyDoubt(experiments: Experiments, { write, action }: Experiment): boolean {
+  const unserved = experiments.from(write).filter((one) => one.action?.type === 'cut-before' && !one.action.isRead);
+  const hasUndone = unserved.some(({ calls, responses }) => {
+    const later = calls.slice(calls.findIndex(({ isUnserved }) => isUnserved) + 1);
+    return !responses[0]?.isAcknowledged && later.some((call) => call.write !== undefined && !call.isJob);
+  });
+  return (
+    action?.type === 'cut-after' &&
+    hasUndone &&
+    unserved.every((one) => experiments.judge(one).kind !== 'partial-write')
+  );
+}
+
 function raceRemedyOf(experiments: Experiments, experiment: Experiment, { requests, differences }: Sighting): string {
   const { write, action } = experiment;
   const normal = experiments.normalOf(write);
@@ -67,6 +81,7 @@ export function remedyOf(experiments: Experiments, experiment: Experiment, sight
   const lasting = kind === 'partial-write' && lastingCallIn(normal, experiment);
   if (lasting && normal.compared(experiment.changes).every(({ store }) => normal.isQueue(store)))
     return lasting === 'created' ? 'pending' : lasting;
+  if (kind === 'partial-write' && missesOnlyDoubt(experiments, experiment)) return 'doubt';
   const isElsewhere = new Set([...differences, ...normal.effect].map(({ store }) => store)).size > 1;
   return isElsewhere && !differences.every(({ store }) => store === action?.point.to && !normal.isUnreadable(store))
     ? 'outbox'

@@ -45,8 +45,12 @@ const ignoresCommit = ({ kind, when }: Sighting): boolean =>
 const givesUp = ({ kind, when, trigger }: Sighting): boolean =>
   (kind === 'false-success' || kind === 'lost-work') && !trigger && when.text === 'resilience.write.when.cut-always';
 
+/** A saga that undoes only the steps that it knows to have succeeded does so for every write. */
+const ignoresDoubt = ({ remedy }: Sighting): boolean => remedy.text === 'resilience.write.fix.doubt';
+
 const isSameClient = (a: Sighting, b: Sighting): boolean =>
-  [isResent, ignoresCommit, givesUp].some((has) => has(a) && has(b)) && edgeText(a.edge) === edgeText(b.edge);
+  [isResent, ignoresCommit, givesUp, ignoresDoubt].some((has) => has(a) && has(b)) &&
+  edgeText(a.edge) === edgeText(b.edge);
 
 const operationsOf = ({ differences }: Sighting): string =>
   [...new Set(differences.map(({ op }) => op))].toSorted().join();

@@ -13,6 +13,11 @@ export const writeRemedies: Record<ResilienceMessage['text'], Text> = {
     'Vérifiez le résultat de chaque écriture et du COMMIT, et faites échouer la requête si l’un a échoué.',
     'Compruebe el resultado de cada escritura y del COMMIT, y haga fallar la petición si alguno falló.',
   ],
+  'resilience.write.fix.doubt': [
+    'The request takes back its earlier steps, but not the one whose response was lost. Choose the ids beforehand and take that step back too, or use one transaction.',
+    'La requête annule ses étapes précédentes, mais pas celle dont la réponse s’est perdue. Choisissez les identifiants à l’avance et annulez aussi cette étape, ou utilisez une seule transaction.',
+    'La petición deshace sus pasos anteriores, pero no aquel cuya respuesta se perdió. Elija los identificadores de antemano y deshaga también ese paso, o use una sola transacción.',
+  ],
   'resilience.write.fix.transaction': [
     'Make all of these changes in one transaction, and fail the request if it fails.',
     'Faites toutes ces modifications dans une seule transaction, et faites échouer la requête si elle échoue.',
