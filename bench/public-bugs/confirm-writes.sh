@@ -52,6 +52,17 @@ case $name in
     compose stop -t 0 catalog
     log "$(status /sync {}) leaves $(pg 'select count(*) from items') items"
     log "$(status /orders '{"item":"a"}') leaves $(pg 'select count(*) from orders where cents = 0') free orders" ;;
+  undone-steps)
+    # Arguments: a table, a condition that a later step violates, the path and the body.
+    violating() { pg "alter table $1 add check ($2) not valid"; send PUT "$3" "$4" >/dev/null 2>&1; }
+    violating post_tags "tag <> 'a'" /posts/1 '{"title":"a","tags":["news","a"]}'; log "$(pg 'select count(*) from post_tags') of 2 tags"
+    violating addresses "street <> 'a'" /addresses/1 '{"street":"a","isDefault":true}'
+    log "$(pg 'select count(*) from addresses where is_default') default addresses"
+    violating products 'stock >= 0' /lines/1 '{"note":"a","quantity":50}'; log "a stock of $(pg 'select stock from products'), not 8"
+    pg 'create function slow() returns trigger language plpgsql as $$ begin perform pg_sleep(1); return null; end $$;
+      create trigger slow after update on teams execute function slow()'
+    body='{"name":"a","members":["ada","bob"]}'
+    together PUT /teams/1 "$body" /teams/1 "$body" >/dev/null; log "$(pg 'select count(*) from members') of 2 members" ;;
   stale-cache)
     my 'create trigger slow before insert on price_index for each row set @slept = sleep(2)' >/dev/null
     send PUT /products/1 '{"name":"Teapot","price":5}' >/dev/null &
