@@ -132,6 +132,13 @@ const EXPECTED: Record<string, string[]> = {
     ),
     racedInPair('CreateProductVariants'),
   ].map((result) => `POST server:3000/admin-api?languageCode=… #${result}`),
+  'undone-steps-old': [
+    ...['posts', 'addresses', 'lines'].flatMap((path) =>
+      ['cut', 'kill'].map((fault) => `PUT /${path}/* ${fault}: partial-write`),
+    ),
+    'PUT /teams/* twice: race',
+  ],
+  'undone-steps-new': [],
   // Both give two collections one slug.
   'vendure-3.7.2': ['POST server:3000/admin-api #CreateCollection twice: race'],
   'vendure-3.7.3': ['POST server:3000/admin-api #CreateCollection twice: race'],
@@ -170,6 +177,7 @@ test.each([
   ['lasting-effects', 6],
   ['locks-and-caches', 10],
   ['late-jobs', 4],
+  ['undone-steps', 4],
 ])('each fix of %s is confirmed, also where a lock is no part of the outcome', (project, count) => {
   const [old = [], fixed = []] = ['old', 'new'].map((name) => reportOf(`writes/${project}-${name}`).writes);
   const retest = retestedWrites(withRetests(old, fixed));
