@@ -177,7 +177,7 @@ test.each([
   ['lasting-effects', 6],
   ['locks-and-caches', 10],
   ['late-jobs', 4],
-  ['undone-steps', 4],
+  ['undone-steps', 7],
 ])('each fix of %s is confirmed, also where a lock is no part of the outcome', (project, count) => {
   const [old = [], fixed = []] = ['old', 'new'].map((name) => reportOf(`writes/${project}-${name}`).writes);
   const retest = retestedWrites(withRetests(old, fixed));

@@ -5,7 +5,7 @@ import type { Change, ChangedCell, Experiment, ExperimentCall, Point } from '../
 import { columnOf, differencesOf, STAMP, volatileColumns, type Difference } from './differences.ts';
 import { placeOf } from './encode.ts';
 import { Interchangeable } from './interchangeable.ts';
-import { replacesRows } from './undone-steps.ts';
+import { replacesRows, transientPlacesOf } from './undone-steps.ts';
 
 export type Setting = Omit<EventOf<'sandbox'>, 'type'>;
 /** A write call that every plain repeat has made. */
@@ -139,6 +139,16 @@ export class NormalOutcome {
     });
   }
 
+  /** The tables that are compared although it may take its steps in them back. */
+  get transient(): string[] {
+    return transientPlacesOf(this.calls).flatMap((place) => (this.#isLeftOut(place) ? [] : placeOf(place)));
+  }
+
+  #isLeftOut({ store, table }: Pick<Change, 'store' | 'table'>): boolean {
+    const place = placeOf({ store, table });
+    return this.#leftOut.has(place) || this.#isIgnored(place, { store, name: table, kind: 'table' });
+  }
+
   /** A timestamp is compared only for being set, so an update from one time to another is no change. */
   #stamped(change: Change, [name, cell]: [string, ChangedCell]): [string, ChangedCell][] {
     const empty = this.#stamps.get(columnOf(change, name));
@@ -149,11 +159,9 @@ export class NormalOutcome {
   /** Leaves out the background, and what varies by itself. */
   compared(changes: readonly Change[], volatile: ReadonlySet<string> = new Set()): Change[] {
     return this.#interchangeable.unnamed(changes).flatMap((change) => {
-      const { store, table, op } = change;
-      const isLeftOut =
-        this.#leftOut.has(placeOf(change)) || this.#isIgnored(placeOf(change), { store, name: table, kind: 'table' });
+      const { store, op } = change;
       // A worker may take what an earlier write has left in its queue.
-      if (isLeftOut || (op === 'delete' && this.isQueue(store))) return [];
+      if (this.#isLeftOut(change) || (op === 'delete' && this.isQueue(store))) return [];
       if (op !== 'update' && this.#background.has(backgroundKey(change))) return [];
       const cells = Object.entries(change.cells).filter(
         ([column]) =>

@@ -58,10 +58,12 @@ export function writeRowsOf(experiments: Experiments, runMs: number): WriteRow[]
     const raced = (checks.get(`${write} null`) ?? [])
       .flatMap(({ one }) => [...readsShowing(one), ...(one.sent.length > 1 ? one.changes.map(placeOf) : [])])
       .filter((place) => !changes.includes(place));
+    const transient = normal.transient.filter((place) => !changes.includes(place));
     return {
       request,
       changes,
       ...(raced.length > 0 && { raced: distinct(raced) }),
+      ...(transient.length > 0 && { transient: distinct(transient) }),
       cells,
       ...(reason && { reason }),
     };

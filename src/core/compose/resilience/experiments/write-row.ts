@@ -65,6 +65,8 @@ export type WriteRow = {
   changes: string[];
   /** What only its races compare: the reads that show its change, and the tables that a second request changes. */
   raced?: string[];
+  /** The further tables that are compared, in which its steps normally cancel out. */
+  transient?: string[];
   cells: WriteCell[];
   /** Why it was not tested. */
   reason?: ResilienceMessage;

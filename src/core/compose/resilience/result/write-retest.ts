@@ -10,14 +10,14 @@ export type EarlierWrite = { request: string; cells: { fault: WriteCell['fault']
 
 /** Null if the cell shows the fix. A fix that drops a table from the outcome looks like a write that always loses it. */
 function whyNotFixed(
-  { changes, raced = [] }: WriteRow,
+  { changes, raced = [], transient = [] }: WriteRow,
   cell: WriteCell,
   { kind, places, trigger }: Cause,
 ): ResilienceMessage | null {
   if (cell.state === 'unclear' || (cell.state === 'none' && cell.fault !== 'kill')) return cell.said[0] ?? null;
   // A lock is no part of the normal outcome, nor need the table of a failed read be.
   if (trigger === 'left-key' || trigger === 'left-row' || trigger === 'fallback') return null;
-  const gone = places.filter((place) => ![...changes, ...(kind === 'race' ? raced : [])].includes(place));
+  const gone = places.filter((place) => ![...changes, ...transient, ...(kind === 'race' ? raced : [])].includes(place));
   return gone.length > 0 ? message('resilience.write.unconfirmed.places', { names: gone.join(', ') }) : null;
 }
 
