@@ -131,6 +131,7 @@ export class Values {
           ...(edit !== null && { edit: this.#idOf(edit) }),
           ...(typeof from === 'number' && typeof to === 'number' && { by: Number((to - from).toPrecision(12)) }),
           ...((typeof to === 'boolean' || (typeof to === 'string' && WORD.test(to))) && { isLabel: true as const }),
+          ...(typeof to === 'string' && WORD.test(to) && /\d/.test(to) && { isNumbered: true as const }),
           ...(to === 0 && { isZero: true as const }),
           ...(TIME.test(String(to)) && { isTime: true as const }),
         };

@@ -26,6 +26,7 @@ test.each<[string, RowChange[], number, string | null]>([
   ['fails, and marks its row as deleted', [...NORMAL, order(71, DELETED)], 409, null],
   ['fails, and gives its row another state', [...NORMAL, order(71, { state: 'reverted' })], 409, null],
   ['fails, and leaves its row as it is', [...NORMAL, order(71)], 409, 'race'],
+  ['fails, and leaves a row whose name was made unique', [...NORMAL, order(71, { state: 'paid-2' })], 409, 'race'],
   ['fails, and has marked only one of two rows', [...NORMAL, order(71, DELETED), order(72)], 409, 'race'],
   ['fails, and keeps the stock lowered', [order(70), stock(-1), order(71, DELETED)], 409, 'race'],
   ['succeeds with a row in another state', [...NORMAL, order(71, { state: 'reverted' })], 200, 'race'],

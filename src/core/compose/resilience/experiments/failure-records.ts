@@ -19,4 +19,8 @@ export const isWithdrawn = (row: Change, usual: readonly Change[]): boolean =>
 
 export const recordsFailure = (row: Change, usual: readonly Change[]): boolean =>
   isWithdrawn(row, usual) ||
-  differsFromAll(row, usual, (own, other) => Boolean(own.isLabel && other.isLabel) && own.to !== other.to);
+  differsFromAll(
+    row,
+    usual,
+    (own, other) => Boolean(own.isLabel && other.isLabel && !own.isNumbered) && own.to !== other.to,
+  );

@@ -27,6 +27,8 @@ const cell = z.object({
   wasSet: flag,
   /** A boolean or a single word, as a state would be. */
   isLabel: flag,
+  /** That word has a digit, as a name does that was made unique. */
+  isNumbered: flag,
   /** It holds a timestamp, or a number that could be one. */
   isTime: flag,
   isZero: flag,
