@@ -9,7 +9,7 @@ import {
 } from '#core/compose/resilience/experiments/late-jobs.ts';
 import { callKey } from '#core/compose/resilience/experiments/normal-outcome.ts';
 import { POLL_PERIOD_MS } from '#core/compose/resilience/experiments/patience.ts';
-import { tableOf } from '#core/compose/resilience/experiments/points.ts';
+import { tableOf } from '#core/compose/resilience/experiments/encode.ts';
 import type { Experiment, ExperimentCall } from '#core/compose/resilience/recording/experiment-events.ts';
 import type { Context, Tester } from './tester.ts';
 

@@ -1,5 +1,5 @@
 /** Learns a write's normal outcome from plain repeats, and from a wait without any request. */
-import { placeOf } from '#core/compose/resilience/experiments/encode.ts';
+import { placeOf, tableOf } from '#core/compose/resilience/experiments/encode.ts';
 import { unservedIn } from '#core/compose/resilience/experiments/judge.ts';
 import {
   awaitingMs,
@@ -13,7 +13,7 @@ import {
 } from '#core/compose/resilience/experiments/late-jobs.ts';
 import { callKey, isWrite, NormalOutcome } from '#core/compose/resilience/experiments/normal-outcome.ts';
 import { POLL_PERIOD_MS } from '#core/compose/resilience/experiments/patience.ts';
-import { hasJobs, tableOf } from '#core/compose/resilience/experiments/points.ts';
+import { hasJobs } from '#core/compose/resilience/experiments/points.ts';
 import {
   hasShorterJob,
   hasStrayCalls,

@@ -1,7 +1,7 @@
 /** Turns changed rows into their recorded form, in which numbers stand for the values. Pure. */
 import type { Cell, Row, RowChange } from '#protocol/store-changes.ts';
 import { isKeyName } from '#protocol/store-reading.ts';
-import type { Change, ChangedCell } from '../recording/experiment-events.ts';
+import type { Change, ChangedCell, ExperimentCall } from '../recording/experiment-events.ts';
 import { editOf } from './edit.ts';
 
 /** A UUID, a MongoDB object id, or a number. */
@@ -42,6 +42,7 @@ function withRenewedTimes(rows: readonly RowChange[]): RowChange[] {
   });
 }
 
+export const tableOf = ({ command }: Pick<ExperimentCall, 'command'>): string => command?.split(' ').at(-1) ?? '';
 export const placeOf = ({ store, table }: Pick<Change, 'store' | 'table'>): string => `${store}: ${table}`;
 
 /** The existing rows that are updated or deleted, and so locked. */

@@ -4,7 +4,8 @@ import type { Experiment, ExperimentPlan } from '../recording/experiment-events.
 import type { Difference } from './differences.ts';
 import { isJobRow, isOtherState, judgeSingle, split, type Judgement } from './judge.ts';
 import { callKey, isWrite, type NormalOutcome, type UsualCall } from './normal-outcome.ts';
-import { at, endsTransaction, meetsJob, occurrencesOf, opensTransaction, tableOf } from './points.ts';
+import { tableOf } from './encode.ts';
+import { at, endsTransaction, meetsJob, occurrencesOf, opensTransaction } from './points.ts';
 
 type Action = NonNullable<ExperimentPlan['action']>;
 

@@ -1,10 +1,10 @@
 /** Finds the jobs that the usual wait would miss: their worker polls rarely, or they are silent for seconds. Pure. */
 import type { Experiment, ExperimentCall } from '../recording/experiment-events.ts';
 import { differencesOf } from './differences.ts';
-import { placeOf } from './encode.ts';
+import { placeOf, tableOf } from './encode.ts';
 import { callKey, isWrite, type Setting } from './normal-outcome.ts';
 import { POLL_PERIOD_MS } from './patience.ts';
-import { endsTransaction, tableOf } from './points.ts';
+import { endsTransaction } from './points.ts';
 
 /** Many loops run every 5 s. A much slower one cannot fall into both plain repeats. */
 export const SLOW_PERIOD_MS = 5_300;

@@ -2,10 +2,10 @@
 import { formatRoundedMs, message } from '../message.ts';
 import type { Change, Experiment } from '../recording/experiment-events.ts';
 import { differencesOf } from './differences.ts';
-import { placeOf } from './encode.ts';
+import { placeOf, tableOf } from './encode.ts';
 import { isOtherState, unservedIn, type Judgement } from './judge.ts';
 import { callKey, isOnlyStamped, type NormalOutcome } from './normal-outcome.ts';
-import { createsKey, meetsJob, setsExpiry, tableOf } from './points.ts';
+import { createsKey, meetsJob, setsExpiry } from './points.ts';
 
 const isKey = ({ setting }: NormalOutcome, { store }: Change): boolean => setting.keyStores.includes(store);
 export const holdsTime = ({ cells }: Change): boolean => Object.values(cells).some(({ isTime }) => isTime);

@@ -1,10 +1,10 @@
 /** Chooses the pairs of different writes that are run at once, and names those that could not be. Pure. */
 import { isKeyName } from '#protocol/store-reading.ts';
 import type { Change, ExperimentCall } from '../recording/experiment-events.ts';
-import { placeOf, sharedRowsOf } from './encode.ts';
+import { placeOf, sharedRowsOf, tableOf } from './encode.ts';
 import type { Experiments, Recorded } from './experiments.ts';
 import { callKey } from './normal-outcome.ts';
-import { isInsert, isRace, tableOf, uses } from './points.ts';
+import { isInsert, isRace, uses } from './points.ts';
 
 /** The number of pairs grows with the square of the writes, and each takes seconds. */
 const [PAIRS_PER_WRITE, PAIRS_MIN] = [2, 20];

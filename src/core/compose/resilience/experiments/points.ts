@@ -1,7 +1,7 @@
 /** Chooses the calls of a write at which each fault is tried. Pure. */
 import { ANY_TABLE } from '#protocol/call-gate.ts';
 import type { Experiment, ExperimentCall, ExperimentPlan, Point } from '../recording/experiment-events.ts';
-import { placeOf, sharedRowsOf } from './encode.ts';
+import { placeOf, sharedRowsOf, tableOf } from './encode.ts';
 import { callKey, isWrite, pointKey, type NormalOutcome, type UsualCall } from './normal-outcome.ts';
 
 type Action = NonNullable<ExperimentPlan['action']>;
@@ -18,7 +18,6 @@ export const createsKey = ({ command }: UsualCall): boolean =>
   /^(?:SET|H?SETNX|INCR|H?INCRBY|SADD|EVAL|EVALSHA)$/.test(command ?? '');
 export const setsExpiry = ({ command }: UsualCall): boolean => /^P?EXPIRE(?:AT)?$/.test(command ?? '');
 export const isInsert = ({ command }: ExperimentCall): boolean => /^insert /i.test(command ?? '');
-export const tableOf = ({ command }: Pick<UsualCall, 'command'>): string => command?.split(' ').at(-1) ?? '';
 /** Whether the call may use the table, also through a join, a subquery or a view. */
 export const uses = (call: ExperimentCall, table: string): boolean =>
   tableOf(call) === table || call.joins?.some((name) => name === table || name === ANY_TABLE) === true;

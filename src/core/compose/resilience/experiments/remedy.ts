@@ -1,12 +1,12 @@
 /** Chooses the advice for a wrong outcome. Pure. */
 import type { Experiment } from '../recording/experiment-events.ts';
-import { sharedRowsOf } from './encode.ts';
+import { sharedRowsOf, tableOf } from './encode.ts';
 import type { Experiments } from './experiments.ts';
 import { goesOnWithoutRead } from './failed-reads.ts';
 import { unservedIn } from './judge.ts';
 import { lastingCallIn } from './lasting-calls.ts';
 import { callKey, isWrite } from './normal-outcome.ts';
-import { endsTransaction, isRace, tableOf } from './points.ts';
+import { endsTransaction, isRace } from './points.ts';
 import type { Cause, WriteWeakness } from './write-row.ts';
 
 type Sighting = Pick<WriteWeakness, keyof Cause | 'requests' | 'differences'>;

@@ -3,7 +3,8 @@ import type { Experiment, ExperimentPlan } from '../recording/experiment-events.
 import { judgeSingle, type Judgement } from './judge.ts';
 import { callKey, isWrite, type NormalOutcome, type UsualCall } from './normal-outcome.ts';
 import { POLL_PERIOD_MS } from './patience.ts';
-import { hasJobs, holdsOf, tableOf, uses } from './points.ts';
+import { tableOf } from './encode.ts';
+import { hasJobs, holdsOf, uses } from './points.ts';
 
 type Action = NonNullable<ExperimentPlan['action']>;
 /** The services of a replicated store. They are the same if its members are replicas of one service. */

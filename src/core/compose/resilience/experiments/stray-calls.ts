@@ -1,8 +1,8 @@
 /** Notices background work that is too slow to show in a short idle period, such as a cleanup every 5 s. Pure. */
 import type { Experiment, ExperimentCall } from '../recording/experiment-events.ts';
-import { placeOf } from './encode.ts';
+import { placeOf, tableOf } from './encode.ts';
 import { callKey, isWrite, type NormalOutcome } from './normal-outcome.ts';
-import { endsTransaction, hasJobs, tableOf } from './points.ts';
+import { endsTransaction, hasJobs } from './points.ts';
 
 /**
  * The calls that two idle periods both have; the last write's jobs run only in the first. A `usual` call of a write is left out,

@@ -1,5 +1,6 @@
 /** A request deletes a post's tags, and inserts the same ones. Its normal outcome shows neither step. Pure. */
 import type { Change, ExperimentCall } from '../recording/experiment-events.ts';
+import { tableOf } from './encode.ts';
 
 type Place = Pick<Change, 'store' | 'table'>;
 
@@ -24,9 +25,7 @@ function updatesTwice(calls: readonly ExperimentCall[], place: Place): boolean {
 /** The tables in which these calls may take a step back. */
 export const transientPlacesOf = (calls: readonly ExperimentCall[]): Place[] =>
   calls
-    .flatMap(({ to, role, command }) =>
-      role === 'write' ? { store: to, table: command?.split(' ').at(-1) ?? '' } : [],
-    )
+    .flatMap(({ to, role, command }) => (role === 'write' ? { store: to, table: tableOf({ command }) } : []))
     .filter((place) => replacesRows(calls, place) || updatesTwice(calls, place));
 
 /**
