@@ -17,7 +17,7 @@ import { reachableUrl, readWebhookUrl } from './webhook-url.ts';
 const RESPONSE_TIMEOUT_MS = 5_000;
 /** Interval between health checks during registration. Many workers register before they start listening. */
 const HEALTH_POLL_MS = 250;
-/** Maximum number of concurrent registrations. Each may hold a connection for 10 s. */
+/** Maximum number of concurrent registrations. Each may hold a connection for 15 s. */
 const REGISTERING_MAX = 100;
 
 export class WebhookClient {
@@ -146,7 +146,10 @@ export class WebhookClient {
       throw new OrreryError('external-refused', { url, slave_id: node, reason: failureReason(idResult) });
     }
     this.#noteStep({ node, peer: url, step: 'give-id', ok: true });
-    const row = { node, url, registeredAtMs: Math.round(this.#context.clock.nowMs()) };
+    // Without this, a worker that is restarted before its first health check looks like one that never reports its id.
+    const health = await this.#getHealth(url);
+    const knowsId = health.reached && health.id === node;
+    const row = { node, url, registeredAtMs: Math.round(this.#context.clock.nowMs()), knowsId };
     await this.#service.decide((out, request) => this.workers.join(out, request, row, existing?.node ?? null));
     this.#noteStep({ node, peer: url, step: 'register', ok: true });
     return node;

@@ -14,7 +14,8 @@ let cluster: ComputeProcesses;
 async function startWebhook(...args: (string | number)[]): Promise<{ program: CourseProgram; id: string }> {
   const program = startCourseProgram('webhook_worker.py', cluster.url, ...args);
   onTestFinished(() => program.kill());
-  const line = await program.waitFor('registered 200');
+  const line = await program.waitFor('registered ');
+  expect(line).toContain('registered 200');
   return { program, id: /slave-[0-9a-f]{8}/.exec(line)?.[0] ?? expect.fail(line) };
 }
 
@@ -71,6 +72,20 @@ describe('a student’s worker', () => {
     expect(await healthOf(doomed.id)).toBeUndefined();
   });
 
+  test('gets a new id if it was restarted before the master’s first health check', async () => {
+    const master = await cluster.startMaster();
+    const first = await startWebhook();
+    const port = /:(\d+)/.exec(await first.program.waitFor('ready at'))?.[1] ?? '';
+    master.child.kill('SIGKILL');
+    await Promise.all([master.ended, first.program.kill()]);
+    const restarted = await fakeWorker({ '/health': [200, '{"id":null}'], '/register-slave-api': [200, ''] }, port);
+    onTestFinished(() => restarted.close());
+    await cluster.startMaster();
+    const { status, json } = await cluster.request('/register-slave', { webhook_url: `http://localhost:${port}` });
+    expect(status).toBe(200);
+    expect(json['slave_id']).not.toBe(first.id);
+  });
+
   test('loses its task when paused, then rejoins, and its late result gets status 200', async () => {
     await cluster.startMaster();
     const paused = await startWebhook('--hold');
@@ -107,13 +122,14 @@ describe('a student’s worker', () => {
 /** A worker with canned responses. */
 async function fakeWorker(
   responses: Record<string, [status: number, body: string]>,
+  atPort = '0',
 ): Promise<{ url: string; close(): void }> {
   const server = createServer((request, response) => {
     const path = (request.url ?? '').replace(/\/slave-[0-9a-f]{8}$/, '');
     const [status, body] = responses[path] ?? [404, ''];
     response.writeHead(status).end(body);
   });
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+  await new Promise<void>((resolve) => server.listen(Number(atPort), '127.0.0.1', resolve));
   const { port } = server.address() as AddressInfo;
   return { url: `http://127.0.0.1:${port}`, close: () => server.close() };
 }

@@ -18,7 +18,7 @@ export class Webhook implements WebhookRow {
    * True once the worker has included its assigned id in a health check response. A later response without the id means
    * that the worker was restarted.
    */
-  knowsId = false;
+  knowsId: boolean;
   busy = false;
   /** Number of consecutive health checks in which the worker reported being idle although it holds a lease. */
   idleChecks = 0;
@@ -31,10 +31,11 @@ export class Webhook implements WebhookRow {
   /** When the worker will be removed unless it recovers. Set by a failed health check; null while it is healthy. */
   forgetAtMs: number | null = null;
 
-  constructor({ node, url, registeredAtMs }: WebhookRow, nowMs: number) {
+  constructor({ node, url, registeredAtMs, knowsId = false }: WebhookRow, nowMs: number) {
     this.node = node;
     this.url = url;
     this.registeredAtMs = registeredAtMs;
+    this.knowsId = knowsId;
     this.knownSinceMs = nowMs;
     this.nextCheckMs = nowMs;
     this.lastSeenMs = nowMs;

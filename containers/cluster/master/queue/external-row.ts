@@ -5,4 +5,6 @@ export type WebhookRow = {
   /** URL as registered. webhook-url.ts translates it for calls from the master. */
   url: string;
   registeredAtMs: number;
+  /** Whether /health reported the id once it was assigned. Absent in older logs. */
+  knowsId?: boolean;
 };
