@@ -157,11 +157,12 @@ export function kindOf(exchange: Captured): LearnedKind | LeftOut {
 export function specOf(
   { kind, captured }: Omit<Noted, 'label'>,
   marked: readonly BodyField[] = [],
-  keySuffix = '',
+  { keySuffix = '', keepsRecipients = false } = {},
 ): RequestSpec {
   const { node, port, method, target, body } = captured;
   const isRead = kind !== 'write';
-  const safe = (text: string): string => (isRead ? text : withoutRecipients(text, headerOf(captured, 'content-type')));
+  const safe = (text: string): string =>
+    isRead || keepsRecipients ? text : withoutRecipients(text, headerOf(captured, 'content-type'));
   // With one key for all copies, the application would serve only the first.
   const headers = captured.headers.map(([name, value]): Header => [
     name,

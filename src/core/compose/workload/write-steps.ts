@@ -25,9 +25,17 @@ export type ChainScope = 'tokens' | 'values' | 'session';
 export const plainStep = (noted: Noted): Step => ({ noted, captured: noted.captured, carried: [] });
 
 /** `remaining` counts the steps after it. */
-export const markStep = (step: Step, fields: readonly BodyField[], remaining = 0): MarkedStep => ({
+export const markStep = (
+  step: Step,
+  fields: readonly BodyField[],
+  remaining = 0,
+  { keepsRecipients = false } = {},
+): MarkedStep => ({
   ...step,
-  spec: specOf({ kind: step.noted.kind, captured: step.captured }, fields, remaining === 0 ? '' : `-${remaining}`),
+  spec: specOf({ kind: step.noted.kind, captured: step.captured }, fields, {
+    keySuffix: remaining === 0 ? '' : `-${remaining}`,
+    keepsRecipients,
+  }),
   fields: fields.map(({ name }) => name),
 });
 

@@ -29,13 +29,16 @@ export type FreshCopy = {
 /** All requests of the smoke test, oldest first, each with the state before it and the tables that it appended to. */
 export type History = ReadonlyMap<Noted, { state: number; appended: string[] }>;
 
+/** A mail address may name a user, and no mail leaves a sandbox. */
+const AS_SENT = { keepsRecipients: true };
+
 /** Placeholders stand for the ids that name a record, so those stay. */
 export const textsOf = ({ noted, captured }: Step): BodyField[] =>
   noted.kind === 'write' ? markableOf(fieldsIn(captured)).filter(({ value }) => value !== '') : [];
 
 /** `steps` ends with the write. */
 export function freshCopyOf(history: History, steps: readonly Step[], fieldsOf: typeof textsOf = () => []): FreshCopy {
-  const marked = steps.map((step, index) => markStep(step, fieldsOf(step), steps.length - 1 - index));
+  const marked = steps.map((step, index) => markStep(step, fieldsOf(step), steps.length - 1 - index, AS_SENT));
   const [earlier, write] = [marked.slice(0, -1), marked.at(-1)];
   return {
     state: history.get(steps[0]?.noted as Noted)?.state ?? 0,
@@ -51,7 +54,7 @@ export function freshCopyOf(history: History, steps: readonly Step[], fieldsOf: 
         const response = await fetch(requestOf(step), step.noted.captured.response);
         if (response === null || !copy.receive(step, response)) return null;
       }
-      return write ? { request: requestOf(write), adapt: (other) => requestOf(markStep(other, [])) } : null;
+      return write ? { request: requestOf(write), adapt: (other) => requestOf(markStep(other, [], 0, AS_SENT)) } : null;
     },
   };
 }

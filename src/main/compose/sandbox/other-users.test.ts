@@ -117,3 +117,12 @@ test('a single user has no other, and an anonymous write has no user', () => {
   expect(groupsOf([signUp('ada'), vote({})])).toEqual([]);
   expect(groupsOf([{ target: '/', response: ok({}, `sid=${ADA}`) }, vote({ cookie: `sid=${ADA}` })])).toEqual([]);
 });
+
+test('a known user logs in with an address at any domain', async () => {
+  const at = (name: string, token: string) => ({
+    ...logIn(name, ok({ access: token })),
+    body: { email: `${name}@acme.test`, password: 'secret' },
+  });
+  const users = usersOf([at('bob', BOB), at('ada', ADA), vote(bearer(ADA))]);
+  expect((await linesOf(users?.[0]?.copies[0]))[0]).toContain('bob@acme.test');
+});
