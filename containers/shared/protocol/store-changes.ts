@@ -23,11 +23,16 @@ export type TrackedTable = Pick<RowChange, 'store' | 'table'> & { references: Re
 /** The schema or database that holds the change logs, or else the beginning of their names. The audit's readers skip it. */
 export const TRACKING_NAMESPACE = 'orrery_tracking';
 
+/** Adds whole numbers, by column, to the row that has this `key`. */
+export type Addition = { table: string; key: Row; amounts: Record<string, number> };
+
 export type TrackingAction =
   /** If the server's own login is no administrator's, the first of `logins` that is one takes its place. */
   | { type: 'start'; data: 'disposable'; logins: Login[] }
   | { type: 'changes' }
   | { type: 'locks' }
+  | { type: 'rows'; table: string }
+  | ({ type: 'add' } & Addition)
   | { type: 'pause'; ms: number }
   | { type: 'save' | 'restore'; state: number };
 

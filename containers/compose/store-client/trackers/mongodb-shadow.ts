@@ -2,11 +2,20 @@
  * A MongoDB collection and its shadow, which holds the documents of the last save or restore. Documents are copied inside
  * the server, because JavaScript would change their types and the order of their fields.
  */
-import { Binary, BSON, MongoServerError, type Collection, type Document, type MongoClient } from 'mongodb';
-import { TRACKING_NAMESPACE, type Cell, type Row } from '../../../shared/protocol/store-changes.ts';
+import {
+  Binary,
+  BSON,
+  MongoServerError,
+  ObjectId,
+  UUID,
+  type Collection,
+  type Document,
+  type MongoClient,
+} from 'mongodb';
+import { TRACKING_NAMESPACE, type Addition, type Cell, type Row } from '../../../shared/protocol/store-changes.ts';
 import { bytesCell, numberCell, textCell } from './cells.ts';
 import { EXACT, type Write } from './mongodb-writes.ts';
-import { batchesOf } from './tracker.ts';
+import { batchesOf, LISTED_ROWS_MAX } from './tracker.ts';
 
 const BATCH_IDS = 500;
 /** A collection with more candidates for one write is compared as a whole. */
@@ -109,6 +118,21 @@ export class Shadowed {
       if (found === null || found.length === CANDIDATES_MAX) this.#isAllWritten = true;
       else this.#add(found.map(({ _id }) => _id));
     }
+  }
+
+  async lastRows(client: MongoClient): Promise<Row[]> {
+    const found = this.#sides(client).live.find<Uint8Array>(
+      {},
+      { raw: true, sort: { _id: -1 }, limit: LISTED_ROWS_MAX },
+    );
+    return (await found.toArray()).map((bytes) => rowOf(bytes) ?? {});
+  }
+
+  /** A cell has lost the type of its id. `$inc` keeps that of a number. */
+  async addTo(client: MongoClient, { key: { _id: id }, amounts }: Addition): Promise<void> {
+    const typed = [ObjectId, UUID].flatMap((Type) => (Type.isValid(String(id)) ? new Type(String(id)) : []));
+    const found = await this.#sides(client).live.findOneAndUpdate(among([id, ...typed]), { $inc: amounts }, EXACT);
+    if (found !== null) this.#add([found['_id']]);
   }
 
   /** The ids of the documents that differ. `visit` gets each as rows. */

@@ -1,6 +1,6 @@
 /** Tracks MongoDB, as a replica set or standalone. */
 import { MongoServerError, type Document, type MongoClient } from 'mongodb';
-import { TRACKING_NAMESPACE } from '../../../shared/protocol/store-changes.ts';
+import { TRACKING_NAMESPACE, type Addition } from '../../../shared/protocol/store-changes.ts';
 import { ConnectionPool } from '../connections.ts';
 import { connect, holdsData, SYSTEM_DATABASES } from '../readers/mongodb.ts';
 import { Unreadable } from '../readers/reader.ts';
@@ -108,6 +108,19 @@ class MongoTracker implements Tracker {
       }
       await flush(client, this.#isReplicaSet ? await liveMembers(client) : 1);
     });
+  }
+
+  async rows(table: string): Promise<TableChange[]> {
+    const rows = await this.#using(async (client) => (await this.#named(table)?.lastRows(client)) ?? []);
+    return rows.map((after) => ({ table, key: ['_id'], before: null, after }));
+  }
+
+  add(addition: Addition): Promise<void> {
+    return this.#using(async (client) => this.#named(addition.table)?.addTo(client, addition));
+  }
+
+  #named(table: string): Shadowed | undefined {
+    return [...this.#collections.values()].find((collection) => this.#nameOf(collection) === table);
   }
 
   tables(): ListedTable[] {

@@ -1,6 +1,6 @@
 /** Tracks MySQL and MariaDB. */
-import { createConnection, type Connection } from 'mysql2';
-import { TRACKING_NAMESPACE } from '../../../shared/protocol/store-changes.ts';
+import { createConnection, escape, type Connection } from 'mysql2';
+import { TRACKING_NAMESPACE, type Addition } from '../../../shared/protocol/store-changes.ts';
 import type { StoreServer } from '../../../shared/protocol/store-client.ts';
 import { ConnectionPool, hostOf } from '../connections.ts';
 import { GREETING_TIMEOUT_MS, IDLE_TIMEOUT_MS } from '../readers/reader.ts';
@@ -8,11 +8,12 @@ import { nameOf } from '../readers/table-names.ts';
 import { pairRows } from './cells.ts';
 import { addCounts, copyRows, writeCounts, type Counts, type Difference, type Source } from './mysql-shadows.ts';
 import { MysqlSources } from './mysql-sources.ts';
-import { errorNumberOf, isApplications, quote, rowOf, type Query } from './mysql-tables.ts';
+import { errorNumberOf, isApplications, packedColumns, quote, rowOf, type Query, type Table } from './mysql-tables.ts';
 import { RESTORING } from './mysql-triggers.ts';
 import { StateTree, type Route } from './state-tree.ts';
 import {
   BUSY,
+  LISTED_ROWS_MAX,
   schemaChanged,
   TOO_MANY_CHANGES,
   WAIT_MS,
@@ -252,6 +253,35 @@ class MysqlTracker implements Tracker {
       if (moved.includes(source)) await rewindIds(source);
     }
     return true;
+  }
+
+  rows(name: string): Promise<TableChange[]> {
+    return this.#using(async (query) => {
+      const table = this.#keyed(name);
+      if (table === undefined) return [];
+      const { columns, from, key } = table;
+      const order = key.map((column) => `${quote(column)} DESC`).join();
+      const images = await query(
+        `SELECT ${packedColumns(columns)} FROM ${from} ORDER BY ${order} LIMIT ${LISTED_ROWS_MAX}`,
+      );
+      return images.map(([image = '']) => ({ table: name, key, before: null, after: rowOf(table, image) }));
+    });
+  }
+
+  add({ table, key, amounts }: Addition): Promise<void> {
+    return this.#using(async (query) => {
+      const { from, columns = [] } = this.#keyed(table) ?? {};
+      const sums = columns
+        .filter(({ name, isGenerated }) => Object.hasOwn(amounts, name) && !isGenerated)
+        .map(({ name }) => `${quote(name)} = ${quote(name)} + ${amounts[name]}`);
+      const matches = Object.entries(key).map(([name, value]) => `${quote(name)} = ${escape(value)}`);
+      const update = `UPDATE ${from} SET ${sums.join()} WHERE ${matches.join(' AND ')}`;
+      if (sums.length > 0) await query(`SET ${RESTORING} = NULL; ${update}; SET ${RESTORING} = 1`);
+    });
+  }
+
+  #keyed(name: string): Table | undefined {
+    return [...this.#sources.present.keys()].find((table) => this.#nameOf({ table }) === name && table.key.length > 0);
   }
 
   /** Neither query needs a privilege. */

@@ -1,8 +1,8 @@
 /** Tracks one PostgreSQL database. The rows of the saved states stay in the server. */
-import { TRACKING_NAMESPACE } from '../../../shared/protocol/store-changes.ts';
+import { TRACKING_NAMESPACE, type Addition } from '../../../shared/protocol/store-changes.ts';
 import { nameOf } from '../readers/table-names.ts';
 import { pairRows } from './cells.ts';
-import { rowOf, suspendRules, writeRows } from './postgres-rows.ts';
+import { addTo, lastRows, rowOf, suspendRules, writeRows } from './postgres-rows.ts';
 import {
   codeOf,
   CREATE_LOG,
@@ -117,6 +117,21 @@ export class PostgresDatabase {
     route.arrive();
     await this.#vacuum(query);
     return this.tablesAt(state).flatMap(([id, name]) => (this.#tables.has(id) ? [] : name));
+  }
+
+  async rows(query: Query, table: string): Promise<TableChange[]> {
+    const [relation] = this.#keyed(table);
+    if (relation === undefined) return [];
+    return (await lastRows(query, relation)).map((after) => ({ table, key: relation.key, before: null, after }));
+  }
+
+  async add(query: Query, addition: Addition): Promise<void> {
+    for (const relation of this.#keyed(addition.table)) await addTo(query, relation, addition);
+  }
+
+  /** The table, or its partitions, if it has a key. */
+  #keyed(table: string): Relation[] {
+    return [...this.#relations.values()].filter((one) => this.#nameOf(one) === table && one.key.length > 0);
   }
 
   async pause(query: Query, ms: number): Promise<void> {

@@ -1,9 +1,9 @@
 /** Writes logged rows back into their PostgreSQL tables, and reads their text as cells. */
 import pg from 'pg';
-import type { Cell, Row } from '../../../shared/protocol/store-changes.ts';
+import type { Addition, Cell, Row } from '../../../shared/protocol/store-changes.ts';
 import { bytesCell, numberCell, textCell } from './cells.ts';
 import type { Column, Query, Relation } from './postgres-schema.ts';
-import { refusal } from './tracker.ts';
+import { LISTED_ROWS_MAX, refusal } from './tracker.ts';
 
 function cellOf({ output }: Column, text: string): Cell {
   if (output === 'boolout') return text === 't';
@@ -28,6 +28,24 @@ export function rowOf({ columns }: Relation, image: string): Row {
       return [column.name, text === null ? null : cellOf(column, text)];
     }),
   );
+}
+
+export async function lastRows(query: Query, relation: Relation): Promise<Row[]> {
+  const order = relation.key.map((name) => `t.${pg.escapeIdentifier(name)} DESC`).join();
+  const images = await query<[string]>(
+    `SELECT (t.*)::text FROM ONLY ${relation.from} t ORDER BY ${order} LIMIT ${LISTED_ROWS_MAX}`,
+  );
+  return images.map(([image]) => rowOf(relation, image));
+}
+
+export async function addTo(query: Query, { from, columns }: Relation, { key, amounts }: Addition): Promise<void> {
+  const sums = columns
+    .filter(({ name, isGenerated }) => Object.hasOwn(amounts, name) && !isGenerated)
+    .map(({ name }) => `${pg.escapeIdentifier(name)} = ${pg.escapeIdentifier(name)} + ${amounts[name]}`);
+  const matches = Object.entries(key).map(
+    ([name, value]) => `${pg.escapeIdentifier(name)} = ${pg.escapeLiteral(String(value))}`,
+  );
+  if (sums.length > 0) await query(`UPDATE ONLY ${from} SET ${sums.join()} WHERE ${matches.join(' AND ')}`);
 }
 
 /** The numbers of rows to remove from a table and to add to it. */

@@ -1,5 +1,6 @@
 /** Tracks all databases of a PostgreSQL server. */
 import pg from 'pg';
+import type { Addition } from '../../../shared/protocol/store-changes.ts';
 import type { StoreServer } from '../../../shared/protocol/store-client.ts';
 import { causeOf, ConnectionPool, hostOf } from '../connections.ts';
 import { GREETING_TIMEOUT_MS, IDLE_TIMEOUT_MS, Unreadable } from '../readers/reader.ts';
@@ -117,6 +118,14 @@ class PostgresTracker implements Tracker {
       (database) => results.get(database) ?? database.tablesAt(state).map(([, name]) => name),
     );
     if (lost.length > 0) throw schemaChanged([...new Set(lost)]);
+  }
+
+  async rows(table: string): Promise<TableChange[]> {
+    return [...(await this.#each((database, query) => database.rows(query, table))).values()].flat();
+  }
+
+  async add(addition: Addition): Promise<void> {
+    await this.#each((database, query) => database.add(query, addition));
   }
 
   async pause(ms: number): Promise<void> {

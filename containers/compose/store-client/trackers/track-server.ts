@@ -4,7 +4,15 @@ import type { Login, StoreServer } from '../../../shared/protocol/store-client.t
 import type { ReadableSystem } from '../../../shared/protocol/store-reading.ts';
 import { readerOf } from '../readers/read-server.ts';
 import { explain, FORBIDDEN, LOCKED } from '../readers/reader.ts';
-import { BUSY, NOT_PERMITTED, refusal, type Target, type TrackedSystem, type Tracker } from './tracker.ts';
+import {
+  BUSY,
+  NOT_PERMITTED,
+  refusal,
+  type TableChange,
+  type Target,
+  type TrackedSystem,
+  type Tracker,
+} from './tracker.ts';
 
 const MODULES: Record<ReadableSystem, () => Promise<{ system: TrackedSystem }>> = {
   postgres: () => import('./postgres.ts'),
@@ -37,7 +45,10 @@ async function perform(system: TrackedSystem, request: TrackingRequest): Promise
   if (entry === undefined) throw refusal("Orrery's store client was restarted, and has lost the saved states");
   const { target, tracker, states } = entry;
   target.server = { ...server, login: target.server.login };
-  if (action.type === 'changes') return { changes: (await tracker.changes()).map((change) => ({ store, ...change })) };
+  const named = (changes: TableChange[] = []): Done => ({ changes: changes.map((change) => ({ store, ...change })) });
+  if (action.type === 'changes') return named(await tracker.changes());
+  if (action.type === 'rows') return named(await tracker.rows?.(action.table));
+  if (action.type === 'add') return (await tracker.add?.(action), {});
   if (action.type === 'locks') return tracker.hasLockWait ? { hasLockWait: await tracker.hasLockWait() } : {};
   if (action.type === 'pause') return (await tracker.pause?.(action.ms), {});
   if (action.type === 'restore' && !states.has(action.state)) throw refusal(`state ${action.state} was not saved`);

@@ -1,6 +1,6 @@
 /** What the sandbox needs from each system. Unlike a reader, a tracker writes to its store. */
 import { setTimeout as delay } from 'node:timers/promises';
-import type { RowChange, TrackedTable } from '../../../shared/protocol/store-changes.ts';
+import type { Addition, RowChange, TrackedTable } from '../../../shared/protocol/store-changes.ts';
 import type { StoreServer } from '../../../shared/protocol/store-client.ts';
 import { Unreadable } from '../readers/reader.ts';
 
@@ -11,6 +11,7 @@ export const WAIT_MS = 3_000;
 const POLL_INTERVAL_MS = 5;
 /** More rows than this would not fit into the store client's memory. */
 export const CHANGED_ROWS_MAX = 100_000;
+export const LISTED_ROWS_MAX = 500;
 
 export const refusal = (cause: string): Unreadable => new Unreadable('place', cause);
 
@@ -35,6 +36,10 @@ export type Tracker = {
   changes(): Promise<TableChange[]>;
   save(state: number): Promise<void>;
   restore(state: number): Promise<void>;
+  /** The last `LISTED_ROWS_MAX` rows by their key, each as an insertion. None for a table that is unknown or has no key. */
+  rows?(table: string): Promise<TableChange[]>;
+  /** Tracked as the application's writes are. */
+  add?(addition: Addition): Promise<void>;
   pause?(ms: number): Promise<void>;
   /** Whether any session is waiting for a lock. */
   hasLockWait?(): Promise<boolean>;

@@ -1,7 +1,7 @@
 /** Saves, restores and compares the state of a project's stores. This writes to them, so it is only for a disposable copy. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { OrreryError } from '#protocol/errors.ts';
-import type { RowChange, TrackedTable, TrackingAction, TrackingResult } from '#protocol/store-changes.ts';
+import type { Addition, RowChange, TrackedTable, TrackingAction, TrackingResult } from '#protocol/store-changes.ts';
 import type { Login } from '#protocol/store-client.ts';
 import type { ReadableSystem } from '#protocol/store-reading.ts';
 import type { ReadableProject } from '../store-client/readable-servers.ts';
@@ -20,6 +20,9 @@ export type TrackedStores = {
   restore(state: number): Promise<void>;
   /** The net committed changes since the last save or restore. */
   changes(): Promise<RowChange[]>;
+  /** The last rows of a table, each as an insertion. */
+  rows(store: string, table: string): Promise<RowChange[]>;
+  add(store: string, addition: Addition): Promise<void>;
   /** Keeps each statement that writes to PostgreSQL from ending, for this long or until the next call. */
   pause(ms: number): Promise<void>;
   /** Whether a session of this store is waiting for a lock. Only PostgreSQL and MySQL can tell. */
@@ -72,17 +75,18 @@ export async function trackStores(project: ReadableProject, login: Login): Promi
     await directory.close();
     throw error;
   });
-  const sendToAll = async (action: TrackingAction): Promise<RowChange[]> => {
-    const results = await Promise.all(tracked.map((store) => send(directory, store, action)));
+  const sendToAll = async (action: TrackingAction, stores: Store[]): Promise<RowChange[]> => {
+    const results = await Promise.all(stores.map((store) => send(directory, store, action)));
     const causes = results.flatMap((result, index) =>
-      result.status === 'done' ? [] : `${tracked[index]?.name}: ${result.cause}`,
+      result.status === 'done' ? [] : `${stores[index]?.name}: ${result.cause}`,
     );
     if (causes.length > 0) throw new OrreryError('store-call-failed', { reason: causes.join('; ') });
     return results.flatMap((result) => (result.status === 'done' ? result.changes : []));
   };
   let previous: Promise<unknown> = Promise.resolve();
-  const inTurn = (action: TrackingAction): Promise<RowChange[]> => {
-    const result = previous.then(() => sendToAll(action));
+  const inTurn = (action: TrackingAction, only?: string): Promise<RowChange[]> => {
+    const stores = tracked.filter(({ name }) => name === (only ?? name));
+    const result = previous.then(() => sendToAll(action, stores));
     previous = result.catch(() => undefined);
     return result;
   };
@@ -102,6 +106,8 @@ export async function trackStores(project: ReadableProject, login: Login): Promi
     },
     restore: (state) => inTurn({ type: 'restore', state }).then(() => undefined),
     changes: () => inTurn({ type: 'changes' }),
+    rows: (store, table) => inTurn({ type: 'rows', table }, store),
+    add: (store, addition) => inTurn({ type: 'add', ...addition }, store).then(() => undefined),
     pause: (ms) => inTurn({ type: 'pause', ms }).then(() => undefined),
     async hasLockWait(name) {
       const store = tracked.find((one) => one.name === name);

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { WAIT_TIMEOUT_MS } from '#scripts/test/timeouts.ts';
 import { readOrThrow } from './reader.testing.ts';
 import { startServer, type TestServer } from './test-server.testing.ts';
-import { expectExactRestores, summaryOf, track, type Draw } from './tracker.testing.ts';
+import { expectExactRestores, expectTrackedAddition, summaryOf, track, type Draw } from './tracker.testing.ts';
 
 function randomWrite(shop: Db, draw: Draw): Promise<unknown> {
   const [users, orders] = [shop.collection<Document & { _id?: never }>('users'), shop.collection('orders')];
@@ -81,6 +81,12 @@ describe.for(['standalone', 'replica set'])('%s', (kind) => {
     ]);
     return { shop, store, tracked: await track(store, [{}], 'shop') };
   }
+
+  test('a number that Orrery has lowered is restored', async () => {
+    const { shop, tracked } = await setUp();
+    await shop.collection('coupons').insertMany([{ uses: 7 }, { uses: new Double(100) }]);
+    await expectTrackedAddition(tracked);
+  });
 
   const dump = () =>
     Promise.all(

@@ -10,7 +10,7 @@ import { PROGRAM_POLL } from '#scripts/test/timeouts.ts';
 import { docker } from '../tap/tapped-project.testing.ts';
 import { readOrThrow } from './reader.testing.ts';
 import { startServer, type TestServer } from './test-server.testing.ts';
-import { expectExactRestores, summaryOf, track, type Draw } from './tracker.testing.ts';
+import { expectExactRestores, expectTrackedAddition, summaryOf, track, type Draw } from './tracker.testing.ts';
 
 const NO_SYNC = '--innodb-flush-log-at-trx-commit=2 --sync-binlog=0';
 const SERVERS: Record<string, () => Promise<TestServer>> = {
@@ -129,6 +129,14 @@ describe.for(Object.entries(SERVERS))('%s', ([product, start]) => {
   test('the tables are listed with their foreign keys', async () => {
     const { tracked } = await setUp();
     expect(tracked.tables).toContainEqual({ store: 'db', table: 'orders', references: { user_id: 'users' } });
+  });
+
+  test('a number that Orrery has lowered is restored', async () => {
+    const { app, tracked } = await setUp();
+    await app(
+      `CREATE TABLE coupons (code varchar(9) PRIMARY KEY, uses int); INSERT INTO coupons VALUES ('a', 7), ('it''s', 100)`,
+    );
+    await expectTrackedAddition(tracked);
   });
 
   test('without any privilege, a wait for a row or a named lock is told from an open transaction', async () => {

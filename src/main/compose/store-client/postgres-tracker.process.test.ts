@@ -8,7 +8,7 @@ import pg from 'pg';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { TestPostgres } from '#containers/cluster/mirror/postgres.testing.ts';
 import { readOrThrow } from './reader.testing.ts';
-import { expectExactRestores, summaryOf, track, type Draw } from './tracker.testing.ts';
+import { expectExactRestores, expectTrackedAddition, summaryOf, track, type Draw } from './tracker.testing.ts';
 
 const SCHEMA = `
   CREATE SCHEMA billing;
@@ -164,6 +164,14 @@ test('during a pause, two statements both pass their check before either commits
 test('the tables are listed with their foreign keys', async () => {
   const { tracked } = await setUp();
   expect(tracked.tables).toContainEqual({ store: 'db', table: 'billing.orders', references: { user_id: 'users' } });
+});
+
+test('a number that Orrery has lowered is restored', async () => {
+  const { app, tracked } = await setUp();
+  await app.query(
+    `CREATE TABLE coupons (code varchar(9) PRIMARY KEY, uses int); INSERT INTO coupons VALUES ('a', 7), ('it''s', 100)`,
+  );
+  await expectTrackedAddition(tracked);
 });
 
 test('a wait for a lock is told from an open transaction', async () => {

@@ -6,7 +6,7 @@ import type { Login } from '#protocol/store-client.ts';
 import type { ReadableSystem } from '#protocol/store-reading.ts';
 import type { TrackedStores } from '../sandbox/tracked-stores.ts';
 
-export type Tracked = Pick<TrackedStores, 'save' | 'restore' | 'changes' | 'pause' | 'tables'> & {
+export type Tracked = Pick<TrackedStores, 'save' | 'restore' | 'changes' | 'pause' | 'rows' | 'add' | 'tables'> & {
   hasLockWait(): Promise<boolean | undefined>;
 };
 
@@ -31,6 +31,8 @@ export async function track(
     tables,
     hasLockWait: () => send({ type: 'locks' }).then(({ hasLockWait }) => hasLockWait),
     changes: () => send({ type: 'changes' }).then(({ changes }) => changes),
+    rows: (_, table) => send({ type: 'rows', table }).then(({ changes }) => changes),
+    add: (_, addition) => send({ type: 'add', ...addition }).then(() => undefined),
     pause: (ms) => send({ type: 'pause', ms }).then(() => undefined),
   };
 }
@@ -59,6 +61,21 @@ export async function expectExactRestores(
     }
     expect(await tracked.changes(), `round ${round}`).toEqual([]);
   }
+}
+
+/** `coupons` must have two rows, the last with 100 `uses` and the other with 7. */
+export async function expectTrackedAddition(tracked: Tracked): Promise<void> {
+  const uses = async () => (await tracked.rows('db', 'coupons')).map(({ after }) => after?.['uses']);
+  const before = await tracked.save();
+  const [last] = await tracked.rows('db', 'coupons');
+  const key = Object.fromEntries(last?.key.map((name) => [name, last.after?.[name] ?? null]) ?? []);
+  await tracked.add('db', { table: 'coupons', key, amounts: { uses: -99 } });
+  const lowered = await tracked.save();
+  await tracked.restore(before);
+  expect(await uses()).toEqual([100, 7]);
+  await tracked.restore(lowered);
+  expect(await uses()).toEqual([1, 7]);
+  expect(await tracked.rows('db', 'unknown')).toEqual([]);
 }
 
 /** Such as `orders: 1,a → 1,b`, sorted. */
