@@ -6,6 +6,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { clinicRoutes } from './clinic.mjs';
 import { created, first, isFixed, isUnavailable, onReplica, sql, transaction } from './database.mjs';
 import { forumRoutes } from './forum.mjs';
+import { kioskRoutes } from './kiosk.mjs';
 import { officeRoutes } from './office.mjs';
 import { shelfRoutes } from './shelf.mjs';
 import { studioRoutes } from './studio.mjs';
@@ -54,6 +55,7 @@ const admit = (table, id, person) =>
 const routes = {
   ...clinicRoutes,
   ...forumRoutes,
+  ...kioskRoutes,
   ...officeRoutes,
   ...shelfRoutes,
   ...studioRoutes,

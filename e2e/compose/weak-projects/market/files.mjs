@@ -5,10 +5,18 @@ import { json, text } from 'node:stream/consumers';
 
 const files = new Map();
 
+/** A request that names a `callback` is sent there a second later. */
+function withCallback(body) {
+  const call = () => fetch(body.callback, { method: 'POST', body: JSON.stringify(body) }).catch(console.error);
+  if (body.callback) setTimeout(call, 1_000);
+  return body;
+}
+
 http
   .createServer(async (request, response) => {
     const { method, url } = request;
-    if (method === 'POST') return response.end(JSON.stringify({ id: randomUUID(), ...(await json(request)) }));
+    if (method === 'POST')
+      return response.end(JSON.stringify({ id: randomUUID(), ...withCallback(await json(request)) }));
     if (method === 'PUT') files.set(url, await text(request));
     if (method === 'DELETE') files.delete(url);
     return response.end(method === 'GET' ? files.get(url) : '');

@@ -31,11 +31,14 @@ export class CallLog {
     return later.toSorted((a, b) => a.atMs - b.atMs).map(({ call }) => call);
   }
 
-  /** The reads of a plain repeat say what precedes a write, and those of a retry whether anything looks at a lock. */
-  recordedIn({ action, sent }: ExperimentPlan): ExperimentCall[] {
+  /**
+   * The reads of a plain repeat say what precedes a write, those of a second request what has refused it, and those of a retry
+   * whether anything looks at a lock.
+   */
+  recordedIn({ action, write, sent }: ExperimentPlan): ExperimentCall[] {
     return this.since(0).filter((call) => {
       if (isWrite(call)) return true;
-      if (action === undefined) return sent.length < 2;
+      if (action === undefined) return sent.length < 2 || sent.every((one) => one === write);
       if (action.isRead && callKey(call) === callKey(action.point)) return true;
       return action.isRetried && call.role === 'read' && this.#bench.setting.keyStores.includes(call.to);
     });

@@ -57,7 +57,7 @@ const rewrittenIn = (changes: RowChange[]): string[] =>
 
 const STATE = /^(?:[a-z_]{1,20}|[A-Z_]{1,20})$/;
 
-const transitionsIn = (changes: RowChange[]): string[] =>
+export const transitionsIn = (changes: RowChange[]): string[] =>
   changes.flatMap(({ table, before, after }) =>
     Object.entries((before && after) ?? {}).flatMap(([name, to]) => {
       const from = before?.[name];

@@ -138,12 +138,14 @@ function historyOf(steps: readonly Step[], writes: readonly Noted[]): History {
   return new Map(entries.toSorted(([a], [b]) => a.captured.startUs - b.captured.startUs));
 }
 
+export const isQuickRead = (captured: Captured): boolean =>
+  kindOf(captured) === 'read' && captured.endUs - captured.startUs < READ_US_MAX;
+
 /** The nearest first, and those after the write before the earlier ones. A read that fills a cache stores something too. */
 function readsAround(history: History, write: Noted): ProjectRequest[] {
   const all = [...history.keys()];
   const nearest = [...all.slice(all.indexOf(write)), ...all.slice(0, all.indexOf(write)).toReversed()].filter(
-    ({ captured }) =>
-      captured !== write.captured && kindOf(captured) === 'read' && captured.endUs - captured.startUs < READ_US_MAX,
+    ({ captured }) => captured !== write.captured && isQuickRead(captured),
   );
   const distinct = Map.groupBy(nearest, ({ captured: { node, target, body } }) => `${node} ${target} ${body}`);
   return [...distinct.values()]

@@ -1,62 +1,49 @@
 /** The order of a sandbox's experiments. The quick faults come first, so that most findings come early. */
 import { messageOf } from '#protocol/errors.ts';
-import { sharedRowsOf } from '#core/compose/resilience/experiments/encode.ts';
-import { readCutsOf, repeatedReadCutOf } from '#core/compose/resilience/experiments/failed-reads.ts';
-import { followUpHoldsOf, staleEditsOf } from '#core/compose/resilience/experiments/follow-ups.ts';
+import { checkCutOf, readCutsOf, repeatedReadCutOf } from '#core/compose/resilience/experiments/failed-reads.ts';
 import { mayFollow, type TimedCall } from '#core/compose/resilience/experiments/late-jobs.ts';
 import { mayLockOut } from '#core/compose/resilience/experiments/left-locks.ts';
 import { pairsOf, unpreparedPairsOf } from '#core/compose/resilience/experiments/pairs.ts';
 import { endsProcess, RESPONSE_TIMEOUT_MS } from '#core/compose/resilience/experiments/patience.ts';
 import {
   cacheCutsOf,
-  cacheHoldsOf,
   cursorHoldsOf,
   cutsOf,
   delaysOf,
-  holdsAtOnceOf,
-  holdsOf,
   killsOf,
-  overlapsOf,
-  readHoldsOf,
   repeatedCutOf,
 } from '#core/compose/resilience/experiments/points.ts';
+import { mayRenewKey } from '#core/compose/resilience/experiments/renewed-keys.ts';
 import { lagsOf } from '#core/compose/resilience/experiments/replicas.ts';
-import { readsShowing, showsSecond } from '#core/compose/resilience/experiments/stale-reads.ts';
+import { deletesAgain } from '#core/compose/resilience/experiments/second-deletions.ts';
 import {
   encryptedEdgesOf,
   failingInRaces,
-  listOf,
+  orderedDeliveriesOf,
   strandedByCuts,
-} from '#core/compose/resilience/experiments/write-results.ts';
+} from '#core/compose/resilience/experiments/run-notes.ts';
+import { listOf } from '#core/compose/resilience/experiments/write-results.ts';
 import { message, timed, type ResilienceMessage } from '#core/compose/resilience/message.ts';
 import type { Experiment, ExperimentPlan, WriteFault } from '#core/compose/resilience/recording/experiment-events.ts';
 import { LateJobSearch } from './late-job-search.ts';
 import { Learner } from './learner.ts';
+import { Races } from './races.ts';
 import { ReplicaCheck } from './replica-check.ts';
 import { Tester, type Context } from './tester.ts';
-import { raceClients, type Gap } from './two-clients.ts';
-import {
-  afterLaterWrites,
-  asFollowUp,
-  onOtherRecords,
-  onSameRecord,
-  rewritesText,
-  withOtherTexts,
-  withOtherValues,
-  withRecordsSwapped,
-} from './variants.ts';
+import type { Gap } from './two-clients.ts';
+import { afterLaterWrites, inState, onSameRecord } from './variants.ts';
 
 const COUNTER_REPEATS = 6;
-/** How many later writes are sent during the jobs of one write. */
-const FOLLOW_UPS_MAX = 4;
 
 export class Procedure {
   readonly #context: Context;
   readonly #tester: Tester;
+  readonly #races: Races;
   readonly #onCheck: (write: number, fault: WriteFault) => void;
 
   constructor(context: Context, onCheck: (write: number, fault: WriteFault) => void) {
     [this.#context, this.#tester, this.#onCheck] = [context, new Tester(context), onCheck];
+    this.#races = new Races(context, this.#tester);
   }
 
   async run(): Promise<void> {
@@ -88,6 +75,8 @@ export class Procedure {
     for (const names of unpreparedPairsOf(experiments)) this.#note(message('resilience.write.unprepared', names));
     const request = failingInRaces(experiments).join(', ');
     if (request) this.#note(message('resilience.write.failing', { request }));
+    const ordered = orderedDeliveriesOf(experiments).join(', ');
+    if (ordered) this.#note(message('resilience.write.ordered', { request: ordered }));
     const stranded = strandedByCuts(experiments).join(', ');
     if (stranded) this.#note(timed('resilience.write.stranded', RESPONSE_TIMEOUT_MS, { request: stranded }));
     const canKill = (service: string): boolean => bench.services.nodesOf(service).length > 0;
@@ -149,6 +138,9 @@ export class Procedure {
     const normal = experiments.normalOf(write);
     const reads = readCutsOf(normal, bench.gates.background, experiments.hasIdentity(write));
     await this.#interrupt(write, [...cutsOf(normal), ...reads]);
+    const twice = { write, sent: [write, write] };
+    const check = !experiments.hasIdentity(write) && checkCutOf(normal, experiments.like(twice)[0]);
+    if (check) await this.#survives({ ...twice, action: check });
     if (!bench.writes.learned[write]?.reads().length) return;
     for (const action of cacheCutsOf(experiments.normalOf(write)))
       await this.#survives({ write, sent: [write], action });
@@ -165,7 +157,7 @@ export class Procedure {
     return last;
   }
 
-  /** A sender that gives its request an identity also delivers it again after a failure. Any request is retried if it may have left a lock. */
+  /** A sender that gives its request an identity also delivers it again after a failure. Any request is retried if it may have left a lock, or have spent an idempotency key. */
   async #interrupt(write: number, actions: NonNullable<ExperimentPlan['action']>[]): Promise<void> {
     const sent = this.#context.experiments.hasIdentity(write) ? [write, write] : [write];
     const { experiments, bench } = this.#context;
@@ -175,7 +167,8 @@ export class Procedure {
       // An exit also ends a session in memory, without which the retry is refused in any case.
       const losesSteps = endsProcess(last) && bench.writes.freshCopyOf(write)?.steps.length;
       const [inTurn] = experiments.like({ write, sent: [write, write] });
-      if (!losesSteps && mayLockOut(experiments.normalOf(write), inTurn, last))
+      const normal = experiments.normalOf(write);
+      if (!losesSteps && (mayLockOut(normal, inTurn, last) || mayRenewKey(normal, last)))
         await this.#tester.test({ write, sent: [write, write], action: { ...action, isRetried: true } });
     }
   }
@@ -185,12 +178,23 @@ export class Procedure {
     for (const action of lagsOf(experiments.normalOf(write), bench.gates.replication.sets, bench.gates.background))
       await this.#tester.test({ write, sent: [write], action });
     if (experiments.hasIdentity(write)) await this.#deliverAgain(write);
+    else if (experiments.isDeletion(write)) await this.#deleteAgain(write);
     // A hold lets the job overtake too. The delay comes first, so that it names that cause.
     for (const action of delaysOf(experiments.normalOf(write)))
       await this.#tester.test({ write, sent: [write], action });
-    if (!(await this.#race(write, write))) return;
+    if (!(await this.#races.run(write, write))) return;
+    await this.#races.aboveZero(write);
     for (const action of cursorHoldsOf(experiments.normalOf(write), bench.gates.background))
       await this.#tester.test({ write, sent: [write, write], action });
+  }
+
+  async #deleteAgain(write: number): Promise<void> {
+    const { experiments, bench } = this.#context;
+    const inTurn = await this.#tester.referOnce({ write, sent: [write, write] });
+    if (bench.writes.freshCopyOf(write) || !deletesAgain(experiments.normalOf(write), inTurn)) return;
+    await this.#tester.refer({ write, sent: [write] });
+    const again = inState(this.#context, write, await bench.stores.save(), { isLate: true });
+    await this.#tester.test({ write: again, sent: [again] });
   }
 
   async #deliverAgain(write: number): Promise<void> {
@@ -205,14 +209,14 @@ export class Procedure {
     const gaps: Record<Gap, string[]> = { 'one-client': [], 'one-user': [], unrestored: [] };
     await this.#forEach(async (write) => {
       this.#onCheck(write, 'pair');
-      await this.#raceReads(write);
-      await this.#raceJobs(write);
-      for (const gap of await this.#raceVariants(write))
+      await this.#races.withReads(write);
+      await this.#races.withLaterEdits(write, this.#testable);
+      for (const gap of await this.#races.withVariants(write))
         gaps[gap].push(experiments.setting.writes[write]?.request ?? '');
       for (const [, other] of chosen.filter(([first]) => first === write)) {
         const variant = onSameRecord(this.#context, write, other);
-        if (variant !== null) await this.#race(write, variant);
-        if (!(await this.#race(write, other))) await this.#race(other, write);
+        if (variant !== null) await this.#races.run(write, variant);
+        if (!(await this.#races.run(write, other))) await this.#races.run(other, write);
       }
     });
     for (const write of this.#testable) record({ type: 'write-tested', atMs: Date.now(), write, fault: 'pair' });
@@ -224,90 +228,5 @@ export class Procedure {
       ),
     ];
     for (const note of notes) if (note) this.#note(note);
-  }
-
-  async #raceReads(write: number): Promise<void> {
-    const { experiments, bench } = this.#context;
-    const normal = experiments.normalOf(write);
-    const holds = readHoldsOf(normal);
-    if (!holds[0] || !bench.writes.learned[write]?.reads().length) return;
-    // No restore reaches an unreadable cache, so the write has to clear what later ones have left there.
-    if (normal.calls.some(({ to }) => normal.isUnreadable(to))) await this.#tester.refer({ write, sent: [write] });
-    const alone = await this.#tester.refer({ write, sent: [write], action: { ...holds[0], type: 'read-around' } });
-    if (readsShowing(alone).length > 0)
-      for (const action of holds) if (await this.#tester.test({ write, sent: [write], action })) return;
-    await this.#raceCacheWrites(write, alone);
-  }
-
-  /** Lets a second write overtake the first between the database and the cache. */
-  async #raceCacheWrites(write: number, alone: Experiment): Promise<void> {
-    const holds = cacheHoldsOf(this.#context.experiments.normalOf(write));
-    if (!holds[0]) return;
-    for await (const other of withOtherValues(this.#context, write)) {
-      const plan = { write, sent: [write, other] };
-      const reference = await this.#tester.refer({ ...plan, action: { ...holds[0], type: 'read-around' } });
-      if (!showsSecond(alone, reference)) continue;
-      for (const action of holds) if (await this.#tester.test({ ...plan, action })) break;
-      return;
-    }
-  }
-
-  /** Edits or deletes the write's record while its job waits. */
-  async #raceJobs(write: number): Promise<void> {
-    const { experiments } = this.#context;
-    let tried = 0;
-    for (const later of this.#testable.filter((one) => one > write)) {
-      const normals = [experiments.normalOf(write), experiments.normalOf(later)] as const;
-      const holds = followUpHoldsOf(...normals);
-      if (holds.length === 0 || tried === FOLLOW_UPS_MAX) continue;
-      const followUp = asFollowUp(this.#context, write, later) ?? (await this.#asNextStep(write, later));
-      if (followUp === null) continue;
-      const plan = { write, sent: [write, followUp] };
-      if (!(await this.#tester.refer(plan)).responses.every(({ isAcknowledged }) => isAcknowledged)) continue;
-      tried += 1;
-      for (const action of holds) if (await this.#tester.test({ ...plan, action })) break;
-      for (const action of staleEditsOf(...normals)) await this.#tester.test({ ...plan, action });
-    }
-  }
-
-  /** `later`, if it changes a row of the write, and is refused before it. Otherwise the two are an ordinary pair, or none. */
-  async #asNextStep(write: number, later: number): Promise<number | null> {
-    const [own, other] = [write, later].map((one) => this.#context.experiments.normalOf(one).effect);
-    if (sharedRowsOf(own ?? [], other ?? []) === 0) return null;
-    return (await this.#isValidBefore(write, later)) ? null : later;
-  }
-
-  async #isValidBefore(write: number, one: number): Promise<boolean> {
-    const { responses, changes } = await this.#tester.referOnce({ write, sent: [one] });
-    const hasEffect = one === write || this.#context.experiments.normalOf(one).compared(changes).length > 0;
-    return responses[0]?.isAcknowledged === true && hasEffect;
-  }
-
-  /** Races the write with others of its own kind. */
-  async #raceVariants(write: number): Promise<Set<Gap>> {
-    const gaps = await raceClients(this.#context, write, (...pair) => this.#race(...pair));
-    const variants = [...withRecordsSwapped(this.#context, write), ...onOtherRecords(this.#context, write)];
-    const reworded = rewritesText(this.#context, write) ? await withOtherTexts(this.#context, write) : null;
-    for (const variant of [...variants, reworded])
-      if (variant !== null && !(await this.#race(write, variant))) gaps.add('one-client');
-    return gaps;
-  }
-
-  /** Runs two writes at once, from the state before the first. Returns false unless both are valid in that state. */
-  async #race(write: number, other: number): Promise<boolean> {
-    const { experiments } = this.#context;
-    for (const one of [other, write]) if (!(await this.#isValidBefore(write, one))) return false;
-    if (!(await this.#tester.referOnce({ write, sent: [other, write] })).isInForce) return false;
-    const isSymmetric = experiments.parentOf(write) === experiments.parentOf(other);
-    const orders: [number, number][] = [
-      [write, other],
-      [other, write],
-    ];
-    for (const [first, second] of orders.slice(0, isSymmetric ? 1 : 2)) {
-      const normals = [experiments.normalOf(first), experiments.normalOf(second)] as const;
-      for (const action of [...holdsOf(...normals), ...holdsAtOnceOf(...normals), ...overlapsOf(...normals)])
-        if ((await this.#tester.test({ write, sent: [first, second], action })) && write !== other) return true;
-    }
-    return true;
   }
 }

@@ -4,7 +4,7 @@ import { Values } from '#core/compose/resilience/experiments/encode.ts';
 import { valueTextsOf } from '#core/compose/resilience/experiments/difference-rows.ts';
 import { message } from '#core/compose/resilience/message.ts';
 import type { EventOf, RecordedEvent } from '#core/compose/resilience/recording/events.ts';
-import type { WriteFault } from '#core/compose/resilience/recording/experiment-events.ts';
+import type { ExperimentCall, WriteFault } from '#core/compose/resilience/recording/experiment-events.ts';
 import type { ResilienceReport } from '#core/compose/resilience/result/report.ts';
 import { SandboxAssessment } from '#core/compose/resilience/result/sandbox-report.ts';
 import { readLogs } from '../resilience/log-reader.ts';
@@ -15,6 +15,7 @@ import type { Gates } from './gates.ts';
 import type { Journey } from './journey.ts';
 import type { LearnedWrite } from './learned-writes.ts';
 import { Procedure } from './procedure.ts';
+import { confirmRivals, type Rival } from './rival-reads.ts';
 import type { Services } from './services.ts';
 import type { TrackedStores } from './tracked-stores.ts';
 import { Writes } from './writes.ts';
@@ -28,7 +29,7 @@ export type Site = { project: string; stores: TrackedStores; gates: Gates; servi
 export async function runExperiments(
   options: ResilienceOptions,
   site: Site,
-  writes: readonly LearnedWrite[],
+  learned: { writes: readonly LearnedWrite[]; rivals: readonly Rival[] },
   faults: WriteFault[],
 ): Promise<SandboxAssessment> {
   const { client, signal, onEvents, logTexts, arrivalMs } = options;
@@ -37,7 +38,11 @@ export async function runExperiments(
   const run = { startedAtMs: began.atMs, trialCount: 0, timeline: { exits: site.services.exits } };
   const { nodes } = await client.call('cluster.picture', undefined);
   const takeLogs = readLogs({ client, closed: closing.signal, run, texts: logTexts }, nodes);
-  const progress = new Progress(options, assessment, writes.filter(({ reason }) => !reason).length * faults.length);
+  const progress = new Progress(
+    options,
+    assessment,
+    learned.writes.filter(({ reason }) => !reason).length * faults.length,
+  );
   const record = (event: RecordedEvent): void => {
     const events = [...takeLogs(Date.now()), event];
     for (const one of events) assessment.add(one);
@@ -47,13 +52,29 @@ export async function runExperiments(
     for (const [key, text] of valueTextsOf(found, began.atMs, values)) logTexts?.set(key, text);
   };
   onEvents?.([began]);
-  const { setting, late } = await settingOf(options, site, writes, faults);
-  record(setting);
+  const { polls, ...watched } = await watchIdle(options, site);
+  const benchFor = (some: readonly LearnedWrite[]): Bench => ({
+    ...site,
+    ...watched,
+    values,
+    signal,
+    writes: new Writes(options, some),
+  });
+  const writes = [...learned.writes, ...(await confirmRivals(benchFor(learned.rivals), learned.rivals))];
+  const bench = benchFor(writes);
+  record({
+    type: 'sandbox',
+    atMs: Date.now(),
+    faults,
+    ...watched.setting,
+    ignored: [...(options.ignoredDestinations ?? [])],
+    background: polls.map(({ from, to, port, name }) => ({ from, to, port, name })),
+    ...describeWrites(writes),
+  });
   for (const { service, cause } of site.stores.untracked)
     record({ type: 'note', atMs: Date.now(), note: message('resilience.write.untracked', { service, cause }) });
   for (const [write, { reason }] of writes.entries())
     if (reason !== null) record({ type: 'write-untested', atMs: Date.now(), write, reason });
-  const bench: Bench = { ...site, values, setting, late, signal, writes: new Writes(options, writes) };
   const { experiments } = assessment;
   try {
     const onCheck = (write: number, fault: WriteFault): void => {
@@ -75,37 +96,31 @@ export async function runExperiments(
 }
 
 /** Watches the idle project, to learn the calls that it makes by itself. */
-async function settingOf(
-  { ignoredDestinations = [], onProgress, signal }: ResilienceOptions,
+async function watchIdle(
+  { onProgress, signal }: ResilienceOptions,
   { stores, gates, journey }: Site,
-  writes: readonly LearnedWrite[],
-  faults: WriteFault[],
-): Promise<{ setting: EventOf<'sandbox'> } & Pick<Bench, 'late'>> {
+): Promise<{ polls: ExperimentCall[] } & Pick<Bench, 'setting' | 'late'>> {
   onProgress({ step: 'watching', trial: null, done: 0, of: 0, leftMs: 0 });
-  const names = {
+  const setting = {
     stores: stores.stores.map(({ name }) => name),
     keyStores: stores.stores.flatMap(({ name, system }) => (system === 'redis' ? name : [])),
   };
-  const { polls, late } = await watchPolls({ gates, signal, setting: names }, journey.calls);
-  const setting: EventOf<'sandbox'> = {
-    type: 'sandbox',
-    atMs: Date.now(),
-    faults,
-    ...names,
-    ignored: [...ignoredDestinations],
-    // After the first write, such rows may be those of its jobs.
-    logs: writes[0]?.appendedBefore ?? [],
-    rewritten: [...new Set(writes.flatMap(({ rewritten = [] }) => rewritten))],
-    background: polls.map(({ from, to, port, name }) => ({ from, to, port, name })),
-    writes: writes.map(({ label, appended, hasIdentity, isSingleUse }) => ({
-      request: label,
-      appended,
-      ...(hasIdentity && { hasIdentity }),
-      ...(isSingleUse && { isSingleUse }),
-    })),
-  };
-  return { setting, late };
+  return { setting, ...(await watchPolls({ gates, signal, setting }, journey.calls)) };
 }
+
+const describeWrites = (
+  writes: readonly LearnedWrite[],
+): Pick<EventOf<'sandbox'>, 'logs' | 'rewritten' | 'writes'> => ({
+  // After the first write, such rows may be those of its jobs.
+  logs: writes[0]?.appendedBefore ?? [],
+  rewritten: [...new Set(writes.flatMap(({ rewritten = [] }) => rewritten))],
+  writes: writes.map(({ label, appended, hasIdentity, isSingleUse }) => ({
+    request: label,
+    appended,
+    ...(hasIdentity && { hasIdentity }),
+    ...(isSingleUse && { isSingleUse }),
+  })),
+});
 
 class Progress {
   readonly #options: ResilienceOptions;

@@ -24,6 +24,7 @@ import { namedWrites } from './named-writes.ts';
 import { chooseTraffic } from './outage-traffic.ts';
 import { Poolers } from './poolers.ts';
 import { Replication } from './replication.ts';
+import { possibleRivalsIn } from './rival-reads.ts';
 import { runExperiments } from './run-experiments.ts';
 import { Services } from './services.ts';
 import { trackStores, type TrackedStores } from './tracked-stores.ts';
@@ -108,12 +109,17 @@ export class SandboxService {
       const writes = [...writesOf(journey, sandbox.writes, storingReads), ...named];
       services.isOnHost = named.some(({ original }) => original?.request.service === HOST);
       const lastState = await journey.end();
-      const unmatched = sandbox.writes.filter((pattern) => !writes.some(({ patterns }) => patterns.includes(pattern)));
+      const rivals = possibleRivalsIn(journey, sandbox.writes).filter(({ label }) =>
+        writes.every((one) => one.label !== label),
+      );
+      const unmatched = sandbox.writes.filter(
+        (pattern) => ![...writes, ...rivals].some(({ patterns }) => patterns.includes(pattern)),
+      );
       if (unmatched.length > 0) throwUsageError(`no learned write matches ${unmatched.join(', ')}`);
       assessment = await runExperiments(
         options,
         { project: session.project.name, stores, gates, services, journey },
-        writes,
+        { writes, rivals },
         sandbox.faults,
       );
       // Traffic needs the records of all writes. It reports a project that does not work by itself.

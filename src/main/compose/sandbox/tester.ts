@@ -1,6 +1,7 @@
 /** Runs experiments with the right patience, records them, and confirms what is wrong. */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { ServiceEdge } from '#core/compose/resilience/edge.ts';
+import { mayBeBookkeeping } from '#core/compose/resilience/experiments/bookkeeping.ts';
 import type { Experiments, Recorded } from '#core/compose/resilience/experiments/experiments.ts';
 import { isWrite, type NormalOutcome } from '#core/compose/resilience/experiments/normal-outcome.ts';
 import {
@@ -23,6 +24,7 @@ import type { Experiment, ExperimentPlan } from '#core/compose/resilience/record
 import type { Bench } from './bench.ts';
 import { runExperiment } from './lab.ts';
 import { worksAgain, type Repeat } from './recovery.ts';
+import { derive } from './variants.ts';
 
 /** Times with a resolution of a second must differ between two repeats, to be recognized. */
 const REPEAT_GAP_MS = 1_100;
@@ -168,6 +170,16 @@ export class Tester {
     return true;
   }
 
+  async #referToRead(suspect: Experiment): Promise<void> {
+    const { experiments, bench } = this.#context;
+    const { write } = suspect;
+    if (experiments.judge(suspect).kind !== 'partial-write' || experiments.readInPlaceOf(write)) return;
+    const [request] = bench.writes.learned[write]?.reads() ?? [];
+    if (!request || !mayBeBookkeeping(experiments.normalOf(write), suspect)) return;
+    const read = derive(this.#context, write, request, bench.writes.stateOf(write), { isRead: true });
+    await this.refer({ write: read, sent: [read] });
+  }
+
   /** A second run of a race's references shows what differs in them by chance, such as a time or a cache that has expired. */
   async #repeatReferences(plan: ExperimentPlan): Promise<void> {
     const { experiments, bench } = this.#context;
@@ -191,6 +203,7 @@ export class Tester {
     const check = checkOf(experiments, plan);
     if (plan.action) this.#context.onFault?.(plan.action.point);
     const suspect = await this.#runInForce(plan, 'full');
+    await this.#referToRead(suspect);
     const canConfirm = !isRace(plan) || (await this.#referToOrders(suspect));
     if (!canConfirm || this.#isListed(suspect)) return experiments.causesOf(suspect).length > 0;
     await this.#repeatReferences(plan);

@@ -1,41 +1,48 @@
 /** Prepares the races of two clients that send the same kind of write: for the last item, with records of their own, and as two users. */
+import type { RowChange } from '#protocol/store-changes.ts';
 import type { Noted } from '#core/compose/workload/learned-requests.ts';
 import type { Step } from '#core/compose/workload/write-steps.ts';
 import { placeOf } from '#core/compose/resilience/experiments/encode.ts';
 import type { NormalOutcome } from '#core/compose/resilience/experiments/normal-outcome.ts';
-import { ITEMS_MAX, limitsOf } from '#core/compose/resilience/experiments/limits.ts';
+import { ITEMS_MAX, limitsOf, REPEATS_MAX } from '#core/compose/resilience/experiments/limits.ts';
 import { endsWithResponse, jobsMs } from '#core/compose/resilience/experiments/patience.ts';
 import { hasJobs } from '#core/compose/resilience/experiments/points.ts';
 import type { ProjectRequest } from '../resilience/project-request.ts';
 import { IDLE_MS, QUIET_MS, restore, untilQuiet } from './bench.ts';
 import { ownCartsOf, siblingsOf, type FreshCopy } from './fresh-copies.ts';
+import { atLastItem, findLimits } from './lowered-limits.ts';
 import { otherUsersOf, type OtherUser } from './other-users.ts';
-import type { Context } from './tester.ts';
-import { derive } from './variants.ts';
+import type { Context, Tester } from './tester.ts';
+import { derive, inState, type Pair } from './variants.ts';
 
-/** A limit that shows in no number, such as on the keys of an account, is searched for up to here. */
-const LIMIT_MAX = 5;
-
-type Pair = [number, number];
 /** A request, and the state after the steps that lead up to it. */
 type Ready = { request: ProjectRequest; state: number };
 /** How another client sends the write. Without `copy`, it sends the same request. `ready` was prepared from the write's own state. */
 type Client = { copy: FreshCopy | undefined; prepare(): Promise<ProjectRequest | undefined>; ready?: Ready };
 /** Where two clients begin. `isLast`: an earlier step refuses the next one. `first` takes the place of the first client. */
 type Start = { client: Client; state: number; isLast: boolean; first?: ProjectRequest | FreshCopy | undefined };
+/**
+ * `start` is where exactly one more fits; null if that adds nothing to the plain `twice`. `repeats` are the changes of the client's
+ * first two writes; null unless it has taken effect more than once.
+ */
+type Search = { client: Client; start: Start | null; repeats: RowChange[][] | null };
 
 const rowsOf = (normal: NormalOutcome): NormalOutcome['effect'] =>
   normal.effect.filter(({ store }) => !normal.isQueue(store));
 
 /** The numbers that the write lowers, each with how many more times it can do so before the number is negative. */
-function stocksOf({ experiments, bench }: Context, write: number): { place: string; count: number }[] {
+function stocksOf(
+  { experiments, bench }: Context,
+  write: number,
+  countMax = ITEMS_MAX,
+): { place: string; count: number }[] {
   return experiments
     .normalOf(write)
     .effect.flatMap((change) => Object.values(change.cells).map((cell) => ({ ...cell, place: placeOf(change) })))
     .flatMap(({ from, by = 0, place }) =>
       from !== undefined && by < 0 ? { place, count: Math.floor(Number(bench.values.textOf(from)) / -by) } : [],
     )
-    .filter(({ count }) => count >= 1 && count <= ITEMS_MAX);
+    .filter(({ count }) => count >= 1 && count <= countMax);
 }
 
 /** A template has placeholders for the ids of other records, which are no limits. */
@@ -155,25 +162,18 @@ async function twoClients(context: Context, write: number, start: Start): Promis
   return first && request ? pairOf(first, { request, state: ready }) : null;
 }
 
-/**
- * Repeats a write until it is refused or ignored, has used up a number that it lowers, or has passed `limit`. `start` is where
- * exactly one more fits; null if that adds nothing to the plain `twice`. `canRepeat`: it has taken effect more than once.
- */
-async function lastItemOf(
-  context: Context,
-  write: number,
-  client: Client,
-  limit: number,
-): Promise<{ start: Start | null; canRepeat: boolean }> {
+/** Repeats a write until it is refused or ignored, has used up a number that it lowers, or has passed `limit`. */
+async function lastItemOf(context: Context, write: number, client: Client, limit: number): Promise<Search> {
   const { bench, experiments } = context;
   const { stores, writes } = bench;
   const normal = experiments.normalOf(write);
   const places = new Set(normal.effect.map(placeOf));
-  const changedPlaces = async (): Promise<number> =>
-    new Set((await stores.changes()).map(placeOf).filter((place) => places.has(place))).size;
+  const changedPlaces = (changes: RowChange[]): number =>
+    new Set(changes.map(placeOf).filter((place) => places.has(place))).size;
   const left = Math.min(...stocksOf(context, write).map(({ count }) => count));
   await restore(bench, writes.stateOf(write));
   const states: number[] = [];
+  const repeats: RowChange[][] = [];
   const repeatsMax = left === Infinity ? limit : left;
   let isLast = false;
   while (states.length <= repeatsMax) {
@@ -183,16 +183,20 @@ async function lastItemOf(
       client.ready = { request, state: await saveReady(context, write, client, writes.stateOf(write)) };
     if (!request || states.length === left || !(await writes.send(write, { request })).response.isAcknowledged) break;
     await untilQuiet(bench, 0, endsWithResponse(normal) ? IDLE_MS : QUIET_MS);
-    if (!hasJobs(normal) && (await changedPlaces()) === 0) break;
+    const changes = await stores.changes();
+    if (!hasJobs(normal) && changedPlaces(changes) === 0) break;
+    if (repeats.length < 2) repeats.push(changes);
     states.push(state);
   }
   await untilQuiet(bench, 0);
   // A job in memory or in a broker outlasts a restore, and would become part of the next experiment.
   for (let waits = 0; waits <= states.length && bench.gates.quietMs < jobsMs(normal); waits += 1)
     await untilQuiet(bench, jobsMs(normal));
-  if (states.length > repeatsMax) return { start: null, canRepeat: (await changedPlaces()) === places.size };
+  if (states.length > repeatsMax)
+    return { client, start: null, repeats: changedPlaces(await stores.changes()) === places.size ? repeats : null };
   const [state, canRepeat] = [states.at(-1), states.length > 1];
-  return { start: state !== undefined && (canRepeat || client.copy) ? { client, state, isLast } : null, canRepeat };
+  const start = state !== undefined && (canRepeat || client.copy) ? { client, state, isLast } : null;
+  return { client, start, repeats: canRepeat ? repeats : null };
 }
 
 /** Where the last item of the smoke test's own record is left, such as the last seat of its show. */
@@ -201,28 +205,66 @@ async function sharedLastItemOf(
   write: number,
   cart: Client | null,
   newUsers: Client[],
-): Promise<Start | null> {
+): Promise<Search | null> {
   const steps = [...suppliersOf(context, write), ...(cart?.copy?.steps ?? [])];
-  const limit = Math.max(LIMIT_MAX, ...new Set(steps.flatMap((step) => limitsIn(context, write, step))));
-  let found: Start | null = null;
+  const limit = Math.max(REPEATS_MAX, ...new Set(steps.flatMap((step) => limitsIn(context, write, step))));
+  let [found, search]: [Start | null, Search | null] = [null, null];
   for (const client of [...sharingClientsOf(context, write), ...newUsers]) {
-    const { start, canRepeat } = await lastItemOf(context, write, client, limit);
-    found = start ?? found;
+    search = await lastItemOf(context, write, client, limit);
+    found = search.start ?? found;
     // A client whose second request is refused may only be a duplicate, so the next kind is tried too.
-    if (canRepeat) break;
+    if (search.repeats) break;
   }
-  return found;
+  return search && { ...search, start: found };
 }
 
-async function lastItemsOf(context: Context, write: number, cart: Client | null, newUsers: Client[]): Promise<Start[]> {
+async function lastItemsOf(
+  context: Context,
+  write: number,
+  cart: Client | null,
+  newUsers: Client[],
+): Promise<Search[]> {
   const mayUseUp = rowsOf(context.experiments.normalOf(write)).some(
     ({ op, cells }) => op === 'insert' || Object.values(cells).some(({ by = 0 }) => by > 0),
   );
-  if (!mayUseUp && stocksOf(context, write).length === 0) return [];
+  if (!mayUseUp && stocksOf(context, write, Infinity).length === 0) return [];
   return [
     await sharedLastItemOf(context, write, cart, newUsers),
-    cart && (await lastItemOf(context, write, cart, LIMIT_MAX)).start,
-  ].filter((start) => start !== null);
+    cart && (await lastItemOf(context, write, cart, REPEATS_MAX)),
+  ].filter((search) => search !== null);
+}
+
+/** The pairs that compete for the last item under a lowered limit. Two carts do not wait for each other, so they come first. */
+async function* underLoweredLimits(
+  context: Context,
+  tester: Tester,
+  write: number,
+  searches: Search[],
+): AsyncGenerator<Pair> {
+  const tried = new Set<string>();
+  for (const { client, repeats } of searches.toReversed()) {
+    const limits = (repeats ? await findLimits(context, write, repeats) : []).filter(
+      (one) => !tried.has(JSON.stringify(one)),
+    );
+    const start = { client, state: context.bench.writes.stateOf(write), isLast: false };
+    const pair = limits.length > 0 && (await twoClients(context, write, start));
+    if (!pair) continue;
+    for (const limit of limits) {
+      tried.add(JSON.stringify(limit));
+      const last = await atLastItem(context, tester, pair, limit);
+      if (last !== null) yield last;
+    }
+  }
+}
+
+/** The write from a state that has another record of its kind. Null if no step can make one. */
+export async function besideSibling(context: Context, write: number): Promise<number | null> {
+  const state = context.bench.writes.stateOf(write);
+  for (const client of siblingClientsOf(context, write, null)) {
+    await restore(context.bench, state);
+    if (await client.prepare()) return inState(context, write, await saveReady(context, write, client, state));
+  }
+  return null;
 }
 
 /**
@@ -234,6 +276,7 @@ export type Gap = 'one-client' | 'one-user' | 'unrestored';
 /** Races the write with each kind of second client. `race` returns false unless both are valid. */
 export async function raceClients(
   context: Context,
+  tester: Tester,
   write: number,
   race: (...pair: Pair) => Promise<boolean>,
 ): Promise<Set<Gap>> {
@@ -255,12 +298,14 @@ export async function raceClients(
     }
     return false;
   };
-  const lastItems = await lastItemsOf(context, write, cart, clientsOf(users.flat().filter(({ isNew }) => isNew)));
+  const searches = await lastItemsOf(context, write, cart, clientsOf(users.flat().filter(({ isNew }) => isNew)));
+  const lastItems = searches.flatMap(({ start }) => start ?? []);
   // Two equal checkouts lock the same cart, and so hide that two different ones take the same invoice number.
   const others = [...(cart ? [cart] : []), ...siblingClientsOf(context, write, cart)].map(besideFirst);
   const gaps = new Set<Gap>(own ? ['unrestored'] : []);
   for (const start of [...lastItems, ...others]) if (!(await racesAny([start]))) gaps.add('one-client');
   for (const some of users)
     if (!(await racesAny(clientsOf(some).map(besideFirst)))) gaps.add(some.length > 0 ? 'one-client' : 'one-user');
+  for await (const pair of underLoweredLimits(context, tester, write, searches)) await race(...pair);
   return gaps;
 }

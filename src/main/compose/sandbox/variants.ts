@@ -1,7 +1,8 @@
-/** Derives the cases that a smoke test does not contain: two writes on one record, one on two records, swapped records, other texts or numbers, and an edit during a job. */
+/** Derives the cases that a smoke test does not contain: two writes on one record, one on two records, swapped records, other texts, numbers or fields, and an edit during a job. */
 import type { EventOf } from '#core/compose/resilience/recording/events.ts';
 import { fillTemplate } from '#core/compose/workload/carried-values.ts';
 import type { Noted } from '#core/compose/workload/learned-requests.ts';
+import { otherFields } from '#core/compose/workload/other-fields.ts';
 import { otherNumbers } from '#core/compose/workload/other-numbers.ts';
 import { swappedRecords } from '#core/compose/workload/swapped-records.ts';
 import type { ProjectRequest } from '../resilience/project-request.ts';
@@ -10,7 +11,11 @@ import { requestOf } from './learned-writes.ts';
 import type { Context } from './tester.ts';
 import type { FollowUp } from './writes.ts';
 
+export type Pair = [number, number];
+type Traits = Omit<EventOf<'write-derived'>, 'type' | 'atMs' | 'write' | 'of'>;
+
 const NUMBERS_MAX = 3;
+const FIELDS_MAX = 4;
 
 /** Adds a write that is judged as `parent` is. Returns its number. */
 export function derive(
@@ -18,10 +23,22 @@ export function derive(
   parent: number,
   sent: ProjectRequest | FreshCopy | FollowUp,
   state: number,
-  start: Pick<EventOf<'write-derived'>, 'isLast' | 'isLate'> = {},
+  traits: Traits = {},
 ): number {
   const write = bench.writes.derive(parent, sent, state);
-  record({ type: 'write-derived', atMs: Date.now(), write, of: parent, ...start });
+  record({ type: 'write-derived', atMs: Date.now(), write, of: parent, ...traits });
+  return write;
+}
+
+/** Adds the same write, to be sent from another state. */
+export function inState(
+  { bench, experiments, record }: Context,
+  one: number,
+  state: number,
+  traits: Traits = {},
+): number {
+  const write = bench.writes.move(one, state);
+  record({ type: 'write-derived', atMs: Date.now(), write, of: experiments.parentOf(one), ...traits });
   return write;
 }
 
@@ -96,6 +113,17 @@ export async function withOtherTexts(context: Context, write: number): Promise<n
   if (!template || textsOf(template).length === 0 || writes.freshCopyOf(write)) return null;
   const prepared = await writes.prepare(freshCopyOf(template.history, [template], textsOf));
   return prepared && derive(context, write, prepared.request, writes.stateOf(write));
+}
+
+/** A smoke test changes one setting. Returns the writes that may change another field of that record instead. */
+export function* withOtherFields(context: Context, write: number): Generator<number> {
+  const { writes } = context.bench;
+  const { template } = writes.learned[write] ?? {};
+  const updates = context.experiments.normalOf(write).effect.some(({ op }) => op === 'update');
+  if (!template || !updates || writes.freshCopyOf(write)) return;
+  const exchanges = [...template.history.keys()].map(({ captured }) => captured);
+  for (const captured of otherFields(template.noted.captured, exchanges).slice(0, FIELDS_MAX))
+    yield derive(context, write, requestOf(captured), writes.stateOf(write));
 }
 
 /** The writes that may store another value after this one. The last is the same again, which moves a counter. */

@@ -109,6 +109,11 @@ export class Writes {
     return this.#entries.push({ request: undefined, ...how, state, ...inherited }) - 1;
   }
 
+  /** Adds the same write with another state. Returns its number. */
+  move(write: number, state: number): number {
+    return this.#entries.push({ request: undefined, successes: [], ...this.#entries[write], state }) - 1;
+  }
+
   /** Returns the number of a write that is never sent, so that an idle experiment can start from `state`. */
   addState(state: number): number {
     return this.#entries.push({ request: undefined, state, successes: [] }) - 1;

@@ -3,15 +3,18 @@ import type { EventOf, RecordedEvent } from '../recording/events.ts';
 import type { Experiment, ExperimentCall, ExperimentPlan, WriteFault } from '../recording/experiment-events.ts';
 import { LogIndex } from '../logs/log-index.ts';
 import type { ResilienceMessage } from '../message.ts';
+import { failsAsRead } from './bookkeeping.ts';
 import type { Difference } from './differences.ts';
 import { placeOf } from './encode.ts';
-import { judgeFailedRead } from './failed-reads.ts';
+import { judgeFailedCheck, judgeFailedRead } from './failed-reads.ts';
 import { judgeFollowUp } from './follow-ups.ts';
 import { judgeLate, judgeRace, judgeSingle, type Judgement } from './judge.ts';
 import { judgeRetry } from './left-locks.ts';
 import { NormalOutcome, pointKey, type Setting } from './normal-outcome.ts';
 import { comparesReads, isRace, meetsJob } from './points.ts';
+import { judgeRenewedKey } from './renewed-keys.ts';
 import { judgeLag, judgeReplicas } from './replicas.ts';
+import { judgeSecondDeletion } from './second-deletions.ts';
 import { judgeOvertaken, judgeReads, judgeRolledBack } from './stale-reads.ts';
 import { TRIGGERS, type Cause } from './write-row.ts';
 
@@ -116,9 +119,20 @@ export class Experiments {
     return this.#derived.get(write)?.isLast === true;
   }
 
-  /** Whether it is delivered again after later writes. */
+  /** Whether it is sent again after it has taken effect, and perhaps after later writes. */
   isLate(write: number): boolean {
     return this.#derived.get(write)?.isLate === true;
+  }
+
+  /** The columns that Orrery has lowered in its state. */
+  loweredFor(write: number): string[] | undefined {
+    return this.#derived.get(write)?.lowered;
+  }
+
+  /** The experiment that has sent a read in the write's place. */
+  readInPlaceOf(write: number): Recorded | undefined {
+    const read = [...this.#derived.values()].findLast(({ of, isRead }) => isRead && of === write);
+    return read && this.from(read.write)[0];
   }
 
   /** The learned writes that an experiment sends, each once, in the order of their learning. */
@@ -153,6 +167,10 @@ export class Experiments {
 
   hasIdentity(write: number): boolean {
     return this.setting.writes[write]?.hasIdentity === true;
+  }
+
+  isDeletion(write: number): boolean {
+    return this.setting.writes[this.parentOf(write)]?.request.startsWith('DELETE ') === true;
   }
 
   isSingleUse(write: number): boolean {
@@ -191,7 +209,8 @@ export class Experiments {
       case 'overlap':
       case 'hold': {
         const normals = [...new Set(sent)].map((one) => this.normalOf(one));
-        const traits = { isLast: this.isLast(write), isSingleUse: this.isSingleUse(write) };
+        const areDeletions = this.writesIn(experiment).length === 1 && this.isDeletion(write);
+        const traits = { areDeletions, isLast: this.isLast(write), isSingleUse: this.isSingleUse(write) };
         return judgeRace(normals, this.referencesOf(experiment), experiment, traits);
       }
       case 'lag':
@@ -210,11 +229,15 @@ export class Experiments {
         );
       default:
         if (action?.hasReads) return judgeRolledBack(normal, experiment);
+        if (action?.isInRepeat && !this.hasIdentity(write)) return judgeFailedCheck(normal, experiment);
         // Older recordings lack the flag.
         if (action && (action.isRetried ?? (sent.length > 1 && !this.hasIdentity(write))))
-          return judgeRetry(normal, this.like({ write, sent })[0], experiment);
+          return judgeRenewedKey(normal, experiment) ?? judgeRetry(normal, this.like({ write, sent })[0], experiment);
+        if (failsAsRead(normal, experiment, this.readInPlaceOf(write)))
+          return { kind: null, differences: [], remarks: [] };
         if (action?.isRead) return judgeFailedRead(normal, experiment);
-        return (this.isLate(write) ? judgeLate : judgeSingle)(normal, experiment);
+        if (!this.isLate(write)) return judgeSingle(normal, experiment);
+        return (this.isDeletion(write) ? judgeSecondDeletion : judgeLate)(normal, experiment);
     }
   }
 

@@ -62,6 +62,33 @@ export function readCutsOf(
   });
 }
 
+/**
+ * A check for a duplicate finds nothing in a plain run, so its failure shows only in a repeat. `inTurn` sent the write twice. If the
+ * second was refused, its last read of a database has decided that.
+ */
+export function checkCutOf(normal: NormalOutcome, inTurn: Experiment | undefined): Action | null {
+  const { stores, keyStores } = normal.setting;
+  if (inTurn?.responses[1]?.isAcknowledged !== false || normal.effect.some(({ op }) => op === 'delete')) return null;
+  const read = inTurn.calls.findLast(
+    ({ role, isJob, to }) => role === 'read' && !isJob && stores.includes(to) && !keyStores.includes(to),
+  );
+  const [usual = [], seen = []] = [normal.calls, inTurn.calls].map((calls) =>
+    calls.filter((call) => read && callKey(call) === callKey(read)),
+  );
+  if (!read || usual.length === 0 || seen.length <= usual.length) return null;
+  const { from, to, port, name, command } = read;
+  const point = { from, to, port, name, command, nth: seen.length - 1, previous: null };
+  return { type: 'cut-before', point, isRead: true, isInRepeat: true };
+}
+
+/** A repeat that is still refused may log that, or count the attempt. */
+export function judgeFailedCheck(normal: NormalOutcome, experiment: Experiment): Judgement {
+  const { kind, differences, remarks } = judgeSingle(normal, experiment);
+  return kind === 'repeated-write' && experiment.responses.every(({ isAcknowledged }) => isAcknowledged)
+    ? { kind, differences, remarks }
+    : { kind: null, differences: [], remarks: [...differences, ...remarks] };
+}
+
 /** A single retry hides what a request does when the read keeps failing. Null unless the experiment has made it again. */
 export function repeatedReadCutOf(normal: NormalOutcome, experiment: Experiment): Action | null {
   const { action, responses } = experiment;

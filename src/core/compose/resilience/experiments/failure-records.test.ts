@@ -2,7 +2,8 @@ import { expect, test } from 'vitest';
 import type { Row, RowChange } from '#protocol/store-changes.ts';
 import { writeFindingsOf } from '../result/write-findings.ts';
 import { at, call, inserted, Notes, updated } from './experiments.testing.ts';
-import { strandedByCuts, writeRowsOf } from './write-results.ts';
+import { strandedByCuts } from './run-notes.ts';
+import { writeRowsOf } from './write-results.ts';
 
 const order = (id: number, more: Row = {}) => inserted('orders', { id, state: 'paid', deleted_at: null, ...more });
 const stock = (left: number) => updated('items', { id: 1, stock: 1 }, { stock: left });

@@ -187,6 +187,11 @@ describe('a job that mails two people, and records each mail', () => {
     expect(notes.experiments.judge(notes.run(plan, seen(mails))).kind).toBe(kind);
   });
 
+  test('repeats the first one needlessly if it records none before the second is cut', () => {
+    const notes = new Notes(WRITES).learn(0, seen(2));
+    expect(notes.experiments.judge(notes.run(cut(mail, 1), seen(3))).kind).toBe('repeated-write');
+  });
+
   test('may lose one if mails are ignored', () => {
     const notes = new Notes(WRITES, { ignored: ['message'] }).learn(0, normal);
     expect(notes.experiments.judge(notes.run(cut(mail, 1), seen(1))).kind).toBe(null);

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { RowChange } from '#protocol/store-changes.ts';
 import { at, call, deleted, inserted, Notes, updated, type Seen } from './experiments.testing.ts';
-import { failingInRaces } from './write-results.ts';
+import { failingInRaces } from './run-notes.ts';
 
 const WRITES = ['POST /a', 'POST /b'].map((request) => ({ request, appended: [] }));
 const CUT = { write: 0, sent: [0], action: at('cut-before', call('INSERT items')) };

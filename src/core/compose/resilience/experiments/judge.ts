@@ -194,13 +194,14 @@ export function judgeLate(normal: NormalOutcome, { changes }: Experiment): Judge
  * Judges two requests that ran at once. `references` sent one of them, or both in turn, from the same state. The outcome
  * must be that of a reference which has every acknowledged request. `isLast`: a client that began after the first one had
  * finished was refused in an earlier step, so the second must not simply succeed too. Two equal requests may both succeed where
- * a repeat is refused, as two deletions do, unless the write `isSingleUse`.
+ * a repeat is refused, as two deletions do, unless the write `isSingleUse`. If they `areDeletions` of one kind, they may also
+ * come from two users.
  */
 export function judgeRace(
   normals: readonly NormalOutcome[],
   references: readonly Experiment[],
   experiment: Experiment,
-  { isLast = false, isSingleUse = false } = {},
+  { isLast = false, isSingleUse = false, areDeletions = false } = {},
 ): Judgement {
   const orders = [...Map.groupBy(references, ({ sent }) => sent.join()).values()];
   const volatile = new Set(
@@ -229,11 +230,13 @@ export function judgeRace(
   const exceedsLimit = (reference: Experiment): boolean =>
     (isSingleUse && acknowledged.length > acknowledgedIn(reference).length) ||
     (isLast && acknowledged.length > 1 && differencesOf(alone, outcomeIn(reference).changes).every(isSum));
+  const accepts = (reference: Experiment): boolean =>
+    acknowledged.every((write) => acknowledgedIn(reference).some((one) => one === write || areDeletions));
   const results = [...references, nothing]
     .filter(({ sent }) => sent.length >= acknowledged.length && acknowledged.every((write) => sent.includes(write)))
     .map((reference) => ({
       // A request that is rejected in this order cannot be acknowledged.
-      isPossible: acknowledged.every((write) => acknowledgedIn(reference).includes(write)) && !exceedsLimit(reference),
+      isPossible: accepts(reference) && !exceedsLimit(reference),
       ...split(
         compare(outcomeIn(reference), seen),
         (difference) =>

@@ -16,12 +16,21 @@ function effectOf({ repeats, effect }: NormalOutcome, call: ExperimentCall): Las
   return call.write === 'once' && first !== undefined && second !== undefined && first !== second ? 'created' : null;
 }
 
-/** What a served call has left behind. An unusual write that the same service has served is taken to undo it. */
-export function lastingCallIn(normal: NormalOutcome, { calls }: Experiment): Lasting | undefined {
+/** The calls with an idempotency key from whose response the write stores an id, and that the experiment has had served. */
+export const keyedCallsIn = (normal: NormalOutcome, { calls }: Experiment): ExperimentCall[] =>
+  standingCallsIn(normal, calls).filter(
+    ({ write, hash, receipt }) => write === 'idempotent' && hash !== undefined && receipt !== undefined,
+  );
+
+/** What a served call has left behind. */
+export const lastingCallIn = (normal: NormalOutcome, { calls }: Experiment): Lasting | undefined =>
+  standingCallsIn(normal, calls).flatMap((call) => effectOf(normal, call) ?? [])[0];
+
+/** The usual calls that were served. An unusual write that the same service has served is taken to undo them. */
+function standingCallsIn(normal: NormalOutcome, calls: readonly ExperimentCall[]): ExperimentCall[] {
   const usual = new Set(normal.calls.map(callKey));
   const served = calls.filter((call) => isWrite(call) && !call.isUnserved);
   return normal.counted
     .filter((call) => served.some((one) => callKey(one) === callKey(call)))
-    .filter(({ to }) => served.every((one) => one.to !== to || usual.has(callKey(one))))
-    .flatMap((call) => effectOf(normal, call) ?? [])[0];
+    .filter(({ to }) => served.every((one) => one.to !== to || usual.has(callKey(one))));
 }

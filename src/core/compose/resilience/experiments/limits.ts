@@ -2,6 +2,8 @@
 
 /** A larger stock is not used up. */
 export const ITEMS_MAX = 100;
+/** A limit that shows in no number, such as on the keys of an account, is searched for up to here. */
+export const REPEATS_MAX = 5;
 /** A whole value in JSON, in a form or in a part of one. A form may have a decimal comma. */
 const NUMBER = /(?<=": ?"?|=|\r\n\r\n)\d+(?:(?:\.|%2C|,(?=\d+["\r]))\d+)?(?![^\s",}&])/gi;
 

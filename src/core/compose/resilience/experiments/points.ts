@@ -110,11 +110,12 @@ export function repeatedCutOf(normal: NormalOutcome, experiment: Experiment): Ac
 
 /**
  * The message that was sent just before the faulted call. Unless that call succeeds, nothing records it, so every design
- * either sends it once more or risks never sending it.
+ * either sends it once more or risks never sending it. If only the next message is cut, the sender can still record it.
  */
 export function messageInDoubt(normal: NormalOutcome, experiment: Experiment): UsualCall | undefined {
   const units = unitsOf(normal).filter(({ last }) => last.from === experiment.action?.point.from);
   const position = normal.calls.findIndex((call) => isFaulted(experiment, call));
+  if (normal.calls[position]?.command === 'message' && experiment.action?.type !== 'kill') return undefined;
   // A read belongs to the unit that it leads up to.
   const index = units.findIndex(({ calls, last }) =>
     experiment.action?.isRead
@@ -242,18 +243,19 @@ export function holdsAtOnceOf(normal: NormalOutcome, other = normal): Action[] {
 
 /**
  * The writes that a job could overtake: a commit, if the request writes elsewhere while that transaction is open, and what
- * the request stores after it has handed work over.
+ * the request stores after it has handed work over, also to a service that calls back.
  */
 function overtakableOf(normal: NormalOutcome): { call: UsualCall; unit: Unit }[] {
-  const units = unitsOf(normal).filter(
-    (unit) => !unit.last.isJob && (matters(normal, unit) || normal.isQueue(unit.last.to)),
-  );
+  const goesOn = ({ from, to }: UsualCall): boolean =>
+    normal.isQueue(to) ||
+    normal.calls.some((call) => call.from === to && call.to === from && call.isJob && isWrite(call));
+  const units = unitsOf(normal).filter((unit) => !unit.last.isJob && (matters(normal, unit) || goesOn(unit.last)));
   const indexOf = (call: UsualCall | undefined): number => normal.calls.indexOf(call as UsualCall);
   const encloses = ({ calls: [first], last }: Unit, inner: Unit): boolean =>
     indexOf(first) < indexOf(inner.last) && indexOf(inner.last) < indexOf(last);
   const isTaken = (call: UsualCall): boolean => isInsert(call) && isUpdatedByJob(normal, tableOf(call));
-  const handsOver = ({ calls, last: { to } }: Unit): boolean =>
-    normal.isQueue(to) ||
+  const handsOver = ({ calls, last, last: { to } }: Unit): boolean =>
+    goesOn(last) ||
     normal.isUnreadable(to) ||
     calls.some((call) => normal.jobTables.has(placeOf({ store: to, table: tableOf(call) })) || isTaken(call));
   const handedOverAt = Math.min(...units.filter(handsOver).map(({ last }) => indexOf(last)));

@@ -1,6 +1,7 @@
 /** What a report says about a sandbox's writes. */
 import type { Text } from '../../../shared/texts.ts';
 import type { ResilienceMessage } from '../message.ts';
+import { coverageTexts } from './coverage-texts.ts';
 
 type Texts = Record<ResilienceMessage['text'], Text>;
 
@@ -40,6 +41,16 @@ const findings: Texts = {
     '{request} responds with {status} although a read has failed, and leaves wrong data in {places}',
     '{request} répond {status} alors qu’une lecture a échoué, et laisse des données fausses dans {places}',
     '{request} responde {status} aunque una lectura ha fallado, y deja datos erróneos en {places}',
+  ],
+  'resilience.write.seen.renewed-key': [
+    '{request} fails after {places} was served, and its retry sends another idempotency key',
+    '{request} échoue après le traitement de {places}, et son nouvel essai envoie une autre clé d’idempotence',
+    '{request} falla después de atenderse {places}, y su reintento envía otra clave de idempotencia',
+  ],
+  'resilience.write.seen.second-deletion': [
+    '{request} changes {places} again, although its record is already deleted',
+    '{request} modifie de nouveau {places}, alors que son enregistrement est déjà supprimé',
+    '{request} cambia {places} de nuevo, aunque su registro ya está eliminado',
   ],
   'resilience.write.seen.twice': [
     'Two {request} at once get {status}, and leave {places} differently than when sent in turn',
@@ -105,6 +116,11 @@ const findings: Texts = {
     'la première attend avant {command}',
     'la primera espera antes de {command}',
   ]),
+  'resilience.write.when.lowered': after([
+    'Orrery lowers {lowered} until only one more fits, and the first waits before {command}',
+    'Orrery abaisse {lowered} jusqu’à ne laisser qu’une place, et la première attend avant {command}',
+    'Orrery reduce {lowered} hasta que solo cabe una más, y la primera espera antes de {command}',
+  ]),
   'resilience.write.when.at-once': after([
     'both are sent together, their calls to Redis are delayed, and one waits before {command}',
     'les deux partent ensemble, leurs appels à Redis sont retardés, et l’une attend avant {command}',
@@ -124,6 +140,11 @@ const findings: Texts = {
     'the same request, with its signature or id, is delivered again after a later write',
     'la même requête, avec sa signature ou son identifiant, est livrée de nouveau après une écriture ultérieure',
     'la misma petición, con su firma o su id, se entrega de nuevo tras una escritura posterior',
+  ],
+  'resilience.write.when.deleted': [
+    'the same request is sent again, after the first has ended',
+    'la même requête est renvoyée après la fin de la première',
+    'la misma petición se envía de nuevo, tras terminar la primera',
   ],
   'resilience.write.when.again': [
     'the same request, with its signature or id, is delivered again',
@@ -248,128 +269,4 @@ const cells: Texts = {
   ],
 };
 
-const coverage: Texts = {
-  'resilience.write.untested.excluded': ['not chosen', 'non choisie', 'no elegida'],
-  'resilience.write.untested.read': [
-    'it is a GET that stores something; name it with --write',
-    'c’est un GET qui enregistre quelque chose ; nommez-le avec --write',
-    'es un GET que guarda algo; nómbrelo con --write',
-  ],
-  'resilience.write.untested.rejected': [
-    'a repeat got {status, select, none {no response} other {a failure with status {status}}}; some of its state lies outside the stores, such as in files or memory',
-    'une répétition a reçu {status, select, none {aucune réponse} other {un échec de statut {status}}} ; une partie de son état est hors des bases, dans des fichiers ou en mémoire',
-    'una repetición recibió {status, select, none {ninguna respuesta} other {un fallo con estado {status}}}; parte de su estado está fuera de los almacenes, en archivos o en memoria',
-  ],
-  'resilience.write.untested.unread': [
-    'it could not be captured whole: it is too large, or got no response',
-    'elle n’a pas pu être capturée en entier : elle est trop grande ou n’a pas reçu de réponse',
-    'no se pudo capturar entera: es demasiado grande o no recibió respuesta',
-  ],
-  'resilience.write.untested.untracked': [
-    'it uses {service}, whose state cannot be restored',
-    'elle utilise {service}, dont l’état ne peut pas être restauré',
-    'usa {service}, cuyo estado no se puede restaurar',
-  ],
-  'resilience.write.untested.failed': [
-    'without a fault it got {status, select, none {no response} other {status {status}}}',
-    'sans panne, elle a reçu {status, select, none {aucune réponse} other {le statut {status}}}',
-    'sin fallo recibió {status, select, none {ninguna respuesta} other {el estado {status}}}',
-  ],
-  'resilience.write.untested.ignored': [
-    'it changed {names} in the smoke test, and nothing when repeated; the application may remember it in memory',
-    'elle a modifié {names} dans le test, et rien une fois répétée ; l’application s’en souvient peut-être en mémoire',
-    'cambió {names} en la prueba, y nada al repetirse; quizá la aplicación la recuerde en memoria',
-  ],
-  'resilience.write.untested.nothing': [
-    'it changes nothing that can be compared{names, select, none {} other { (what it changes in {names} varies)}}',
-    'elle ne modifie rien de comparable{names, select, none {} other { (ce qu’elle modifie dans {names} varie)}}',
-    'no cambia nada comparable{names, select, none {} other { (lo que cambia en {names} varía)}}',
-  ],
-  'resilience.write.untested.large': [
-    'it changes more than {limit} rows',
-    'elle modifie plus de {limit} lignes',
-    'cambia más de {limit} filas',
-  ],
-  'resilience.write.untested.limit': [
-    'a run tests at most {limit} writes',
-    'un test couvre au plus {limit} écritures',
-    'una prueba cubre como máximo {limit} escrituras',
-  ],
-  'resilience.write.untested.error': [
-    'an experiment failed: {reason}',
-    'une expérience a échoué : {reason}',
-    'un experimento falló: {reason}',
-  ],
-  'resilience.write.untracked': [
-    'The changes in {service} are neither compared nor undone: {cause}',
-    'Les modifications de {service} ne sont ni comparées ni annulées : {cause}',
-    'Los cambios en {service} no se comparan ni se deshacen: {cause}',
-  ],
-  'resilience.write.one-client': [
-    'not raced with every kind of second client, because the application refused one: {request}',
-    'pas d’essai avec chaque type de second client, car l’application en a refusé un : {request}',
-    'no se probó con cada tipo de segundo cliente, porque la aplicación rechazó uno: {request}',
-  ],
-  'resilience.write.one-user': [
-    '{count, plural, one {# write was} other {# writes were}} not raced between two users. Let the smoke test sign up a user, or log in two',
-    '{count, plural, one {# écriture n’a pas été essayée} other {# écritures n’ont pas été essayées}} avec deux utilisateurs. Faites inscrire un utilisateur par le test, ou en connecter deux',
-    '{count, plural, one {# escritura no se probó} other {# escrituras no se probaron}} con dos usuarios. Haga que la prueba registre un usuario, o inicie sesión con dos',
-  ],
-  'resilience.write.unrestored': [
-    'not raced with other texts or records, because of state in files or memory: {request}',
-    'pas d’essai avec d’autres textes ou enregistrements, à cause d’un état dans des fichiers ou en mémoire : {request}',
-    'no se probó con otros textos o registros, por un estado en archivos o en memoria: {request}',
-  ],
-  'resilience.write.late': [
-    'background writes of the smoke test that were not tested, because they are timers or come too late: {names}',
-    'écritures d’arrière-plan du test de fumée non testées, car elles sont périodiques ou trop tardives : {names}',
-    'escrituras en segundo plano de la prueba de humo sin probar, porque son periódicas o llegan demasiado tarde: {names}',
-  ],
-  'resilience.write.encrypted': [
-    'transactions and jobs are not recognized under TLS, so their races can pass. Turn it off for the test: {names}',
-    'sous TLS, les transactions et les tâches ne sont pas reconnues, et leurs accès concurrents peuvent passer. Désactivez-le pour le test : {names}',
-    'con TLS no se reconocen las transacciones ni los trabajos, y sus carreras pueden pasar. Desactívelo para la prueba: {names}',
-  ],
-  'resilience.write.failing': [
-    'a server error beside a simultaneous request, which is no weak spot if the data stays right: {request}',
-    'une erreur du serveur avec une requête simultanée, sans être un point faible si les données restent justes : {request}',
-    'un error del servidor junto a una petición simultánea, que no es un punto débil si los datos quedan bien: {request}',
-  ],
-  'resilience.write.stranded': [
-    'no response within {time} after one of its calls was cut, which counts as a failure: {request}',
-    'aucune réponse en {time} après la coupure d’un de ses appels, ce qui compte comme un échec : {request}',
-    'sin respuesta en {time} tras cortar una de sus llamadas, lo que cuenta como un fallo: {request}',
-  ],
-  'resilience.write.unprepared': [
-    '{request} was not raced against {other}, because an earlier step of one of them was refused',
-    '{request} n’a pas été envoyée en même temps que {other}, car une étape antérieure de l’une a été refusée',
-    '{request} no se envió a la vez que {other}, porque se rechazó un paso anterior de una de ellas',
-  ],
-  'resilience.write.pairs-left-out': [
-    'Pairs that share a table and were left out: {count}. --write chooses among them',
-    'Paires qui partagent une table et n’ont pas été essayées : {count}. --write permet de choisir',
-    'Pares que comparten una tabla y se omitieron: {count}. --write permite elegir',
-  ],
-  'resilience.write.restarted': [
-    '{service} did not work after an experiment, and was restarted',
-    '{service} ne fonctionnait plus après une expérience, et a été redémarré',
-    '{service} no funcionaba tras un experimento y se reinició',
-  ],
-  'resilience.write.exited': [
-    '{service} exited by itself during an experiment. The verdicts on writes assume that it is restarted',
-    '{service} s’est arrêté de lui-même pendant une expérience. Les verdicts sur les écritures supposent qu’il est redémarré',
-    '{service} terminó por sí solo durante un experimento. Los veredictos sobre las escrituras suponen que se reinicia',
-  ],
-  'resilience.write.no-outages': [
-    '{faults} did not run: {reason}',
-    '{faults} n’a pas été exécuté : {reason}',
-    '{faults} no se ejecutó: {reason}',
-  ],
-  'resilience.write.headline': [
-    '{tested} of {count, plural, one {# write} other {# writes}} tested on a copy of {project}',
-    '{tested} sur {count, plural, one {# écriture testée} other {# écritures testées}} sur une copie de {project}',
-    '{tested} de {count, plural, one {# escritura probada} other {# escrituras probadas}} en una copia de {project}',
-  ],
-};
-
-export const experimentTexts: Texts = { ...findings, ...cells, ...coverage };
+export const experimentTexts: Texts = { ...findings, ...cells, ...coverageTexts };

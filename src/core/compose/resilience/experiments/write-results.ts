@@ -8,7 +8,6 @@ import { placeOf } from './encode.ts';
 import { planKey, type Experiments, type Recorded } from './experiments.ts';
 import { isSurplus } from './judge.ts';
 import { isWrite, type NormalOutcome } from './normal-outcome.ts';
-import { RESPONSE_TIMEOUT_MS } from './patience.ts';
 import { comparesReads, isRace, meetsOutcome } from './points.ts';
 import { remedyOf } from './remedy.ts';
 import { readsShowing } from './stale-reads.ts';
@@ -25,7 +24,7 @@ import {
 const DIFFERENCES_MAX = 12;
 const NAMES_MAX = 4;
 
-const distinct = (names: readonly string[]): string[] => [...new Set(names)];
+export const distinct = (names: readonly string[]): string[] => [...new Set(names)];
 
 export function listOf(names: readonly string[], max = NAMES_MAX): string {
   const all = distinct(names);
@@ -96,40 +95,9 @@ export function isConfirmed(experiments: Experiments, experiment: Recorded): boo
   );
 }
 
-const isServerError = (response?: Experiment['responses'][number]): boolean => (response?.status ?? 0) >= 500;
-const serverErrorsIn = ({ responses }: Experiment): string[] =>
+export const isServerError = (response?: Experiment['responses'][number]): boolean => (response?.status ?? 0) >= 500;
+export const serverErrorsIn = ({ responses }: Experiment): string[] =>
   responses.filter(isServerError).map(({ status }) => String(status));
-
-/** The requests that failed cleanly in a race, with a server error that they did not get in turn. */
-export const failingInRaces = (experiments: Experiments): string[] =>
-  distinct(
-    experiments.all
-      .filter((one) => isRace(one) && serverErrorsIn(one).length > 0 && experiments.judge(one).kind === null)
-      .filter((one) => experiments.referencesOf(one).every((reference) => serverErrorsIn(reference).length === 0))
-      .flatMap((one) =>
-        requestsOf(experiments, { ...one, sent: one.sent.filter((_, index) => isServerError(one.responses[index])) }),
-      ),
-  );
-
-/** The requests that got no response at all after a cut, although their service kept running. */
-export const strandedByCuts = (experiments: Experiments): string[] =>
-  distinct(
-    experiments.all
-      .filter((one) => experiments.faultOf(one) === 'cut' && !one.hasCrashed && one.responses[0]?.status === null)
-      .filter(({ startMs, endMs, waitedMs }) => endMs - waitedMs - startMs >= RESPONSE_TIMEOUT_MS)
-      .flatMap((one) => requestsOf(experiments, one)),
-  );
-
-/** The connections to stores on which the writes' calls have no name. */
-export const encryptedEdgesOf = (experiments: Experiments): string[] =>
-  distinct(
-    experiments.setting.writes
-      .flatMap((_, write) => experiments.normalOf(write).calls)
-      .filter(
-        ({ to, role, command }) => experiments.setting.stores.includes(to) && role === 'write' && command === null,
-      )
-      .map(edgeText),
-  );
 
 /** Equal for the experiments of which one wrong outcome stands for all. A cut of another connection meets other code. */
 export function checkOf(experiments: Experiments, plan: ExperimentPlan): string {
@@ -180,7 +148,7 @@ function cellOf(experiments: Experiments, check: Check): WriteCell | null {
   const suspect = own.find((one) => experiments.causesOf(one).length > 0);
   if (suspect !== undefined) {
     const places = listOf(experiments.causesOf(suspect).flatMap((cause) => cause.places));
-    return cell('unclear', message('resilience.write.unconfirmed', { places }), whenOf(suspect));
+    return cell('unclear', message('resilience.write.unconfirmed', { places }), whenOf(experiments, suspect));
   }
   const [doubt] = own.flatMap((one) => (one.isInForce && experiments.judge(one).doubt) || []);
   if (doubt !== undefined) return cell('unclear', doubt);
@@ -213,15 +181,18 @@ function cellOf(experiments: Experiments, check: Check): WriteCell | null {
   );
 }
 
-const requestsOf = (experiments: Experiments, { sent }: Experiment): string[] =>
+export const requestsOf = (experiments: Experiments, { sent }: Experiment): string[] =>
   distinct(sent.map((write) => experiments.setting.writes[experiments.parentOf(write)]?.request ?? ''));
 
 const commandOf = ({ command, to }: Point): string => command ?? `a call to ${to}`;
 
-function whenOf({ action, sent }: Experiment): ResilienceMessage {
+function whenOf(experiments: Experiments, { write, action, sent }: Experiment): ResilienceMessage {
+  if (experiments.isLate(write) && experiments.isDeletion(write)) return message('resilience.write.when.deleted');
   if (action === undefined) return message(`resilience.write.when.${sent.length > 1 ? 'again' : 'late'}`);
   const { from, previous } = action.point;
+  const lowered = experiments.loweredFor(write);
   const variant =
+    (lowered && 'lowered') ??
     (action.isAtOnce && 'at-once') ??
     (action.holdsResponse && 'late-response') ??
     (action.isInRepeat && 'repeat') ??
@@ -231,6 +202,7 @@ function whenOf({ action, sent }: Experiment): ResilienceMessage {
     service: from,
     command: commandOf(action.point),
     previous: previous ?? 'none',
+    ...(lowered && { lowered: listOf(lowered) }),
     again: String(sent.length > 1),
   });
 }
@@ -289,7 +261,7 @@ function weaknessOf(experiments: Experiments, experiment: Recorded, cause: Cause
     requests,
     ...(loser && { loser }),
     said,
-    when: whenOf(experiment),
+    when: whenOf(experiments, experiment),
     remedy: message(`resilience.write.fix.${remedy}`),
     edge: { from, to, port },
     differences: (shown ?? differences).slice(0, DIFFERENCES_MAX),

@@ -6,7 +6,7 @@ import type { WriteFault } from '../recording/experiment-events.ts';
 import type { WeaknessKind } from '../weakness-kind.ts';
 import type { Difference } from './differences.ts';
 
-/** The defects that are a kind of their own, whichever tables they damage. All but the last four are named after their experiment. */
+/** The defects that are a kind of their own, whichever tables they damage. Up to `stale-edit`, they are named after their experiment. */
 export const TRIGGERS = [
   'delay',
   'lag',
@@ -19,6 +19,8 @@ export const TRIGGERS = [
   'left-key',
   'left-row',
   'fallback',
+  'renewed-key',
+  'second-deletion',
 ] as const;
 
 /** What tells one defect from another. */

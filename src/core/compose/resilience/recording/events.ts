@@ -213,6 +213,10 @@ export const recordedEvent = z.discriminatedUnion('type', [
     of: z.number(),
     isLast: z.literal(true).exactOptional(),
     isLate: z.literal(true).exactOptional(),
+    /** The columns that Orrery has lowered in its state. */
+    lowered: z.array(z.string()).exactOptional(),
+    /** It is a read of the same user, and shows what any request leaves. */
+    isRead: z.literal(true).exactOptional(),
   }),
   /**
    * The write's experiments without a fault are void: they ran with replicas that may each have run its job. If it `hasLateJob`,

@@ -83,17 +83,34 @@ const isSameCounter = (a: Sighting, b: Sighting): boolean => countersOf(a).some(
 const failsHalfway = (race: Sighting, earlier: Sighting): boolean =>
   earlier.kind === 'partial-write' && earlier.requests[0] === race.loser;
 
-/** Work that waits in memory is lost whether the request fails before it, or the work fails itself. */
+const isUnstored = ({ remedy }: Sighting): boolean => remedy.text === 'resilience.write.fix.afterwards';
+
+/**
+ * Work that waits in memory is lost whether the request fails before it, or the work fails itself. Its first call may come before
+ * the response, and look like one of the request.
+ */
 const isSameUnstoredJob = (a: Sighting, b: Sighting): boolean =>
-  [a, b].every(({ remedy }) => remedy.text === 'resilience.write.fix.afterwards') &&
+  [a, b].some(isUnstored) &&
+  [a, b].every(
+    (one) => isUnstored(one) || (one.kind === 'lost-work' && !one.trigger && edgeText(a.edge) === edgeText(b.edge)),
+  ) &&
   String([a.requests, a.places]) === String([b.requests, b.places]);
 
 /** If one of these holds, one change fixes both. */
 const SAME_CAUSE = [isSameDamage, isSameWindow, isSameClient, isSameCounter, failsHalfway, isSameUnstoredJob];
 
+/** The same race from another state has shown these rows of a shared table, beside worse damage. */
+const isPartOf = (minor: Sighting, whole: Sighting): boolean =>
+  minor.kind === 'race' &&
+  minor.isShared === true &&
+  !whole.isShared &&
+  String([minor.requests, windowOf(minor)]) === String([whole.requests, windowOf(whole)]) &&
+  whole.differences.some((one) => minor.places.includes(placeOf(one)));
+
 export function writeFindingsOf(rows: readonly WriteRow[] = []): Finding[] {
   const sightings = rows
     .flatMap(({ cells }) => cells.flatMap(({ fault, weaknesses }) => weaknesses.map((one) => ({ ...one, fault }))))
+    .map((one, _, all) => ({ ...(all.find((other) => isPartOf(one, other)) ?? one), fault: one.fault }))
     .toSorted((a, b) => rankOf(a) - rankOf(b));
   const causes: [Sighting, ...Sighting[]][] = [];
   for (const sighting of sightings) {

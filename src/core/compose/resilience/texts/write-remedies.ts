@@ -43,6 +43,16 @@ export const writeRemedies: Record<ResilienceMessage['text'], Text> = {
     'Un courriel ou une suppression ne s’annule pas. Enregistrez cette étape en attente dans la transaction (une outbox), et exécutez-la après le COMMIT.',
     'Un correo o un borrado no se puede revertir. Guárdelo como paso pendiente en la transacción (un outbox), y ejecútelo tras el COMMIT.',
   ],
+  'resilience.write.fix.renewed-key': [
+    'The other service takes the retry for a new call. Derive the key from something that is committed before the call, such as the id of the cart.',
+    'L’autre service prend le nouvel essai pour un nouvel appel. Dérivez la clé d’une valeur validée avant l’appel, comme l’id du panier.',
+    'El otro servicio toma el reintento por una llamada nueva. Derive la clave de algo confirmado antes de la llamada, como el id del carrito.',
+  ],
+  'resilience.write.fix.second-deletion': [
+    'Clients and proxies may repeat a DELETE. Change the number only if this request has deleted the record.',
+    'Les clients et les proxys peuvent répéter un DELETE. Ne modifiez le nombre que si cette requête a supprimé l’enregistrement.',
+    'Los clientes y los proxies pueden repetir un DELETE. Cambie el número solo si esta petición ha eliminado el registro.',
+  ],
   'resilience.write.fix.pending': [
     'The other service has acted, and nothing records that, so a retry acts again. Commit a pending row before the call, and send its id as the Idempotency-Key.',
     'L’autre service a agi sans que rien ne l’enregistre, et une nouvelle tentative agit de nouveau. Validez une ligne en attente avant l’appel, et envoyez son id comme Idempotency-Key.',

@@ -1,0 +1,24 @@
+/** Finds an idempotency key that protects nothing, because the client's retry gets a new one. Pure. */
+import type { Experiment } from '../recording/experiment-events.ts';
+import { judgeSingle, type Judgement } from './judge.ts';
+import { keyedCallsIn } from './lasting-calls.ts';
+import { isOnlyStamped, type NormalOutcome } from './normal-outcome.ts';
+
+/** Whether the request has failed after such a call, and has stored nothing that records it. */
+export const mayRenewKey = (normal: NormalOutcome, experiment: Experiment): boolean =>
+  experiment.responses.every(({ isAcknowledged }) => !isAcknowledged) &&
+  keyedCallsIn(normal, experiment).length > 0 &&
+  normal.compared(experiment.changes).every(isOnlyStamped);
+
+/** Null unless a failed request and its retry have left the rows of one, and the calls of two. */
+export function judgeRenewedKey(normal: NormalOutcome, experiment: Experiment): Judgement | null {
+  const judgement = judgeSingle(normal, experiment);
+  const keyed = keyedCallsIn(normal, experiment);
+  const isRenewed =
+    experiment.responses[0]?.isAcknowledged === false &&
+    judgement.kind === 'repeated-write' &&
+    judgement.differences.every(({ store, table }) =>
+      keyed.some(({ to, command }) => to === store && command === table),
+    );
+  return isRenewed ? { ...judgement, trigger: 'renewed-key' } : null;
+}

@@ -1,0 +1,55 @@
+/** What the experiments have shown beside their verdicts, for the report's notes. Pure. */
+import { edgeText } from '../edge.ts';
+import { differencesOf } from './differences.ts';
+import type { Experiments } from './experiments.ts';
+import { isOtherState } from './judge.ts';
+import { RESPONSE_TIMEOUT_MS } from './patience.ts';
+import { isRace } from './points.ts';
+import { distinct, isServerError, requestsOf, serverErrorsIn } from './write-results.ts';
+
+/** The requests that failed cleanly in a race, with a server error that they did not get in turn. */
+export const failingInRaces = (experiments: Experiments): string[] =>
+  distinct(
+    experiments.all
+      .filter((one) => isRace(one) && serverErrorsIn(one).length > 0 && experiments.judge(one).kind === null)
+      .filter((one) => experiments.referencesOf(one).every((reference) => serverErrorsIn(reference).length === 0))
+      .flatMap((one) =>
+        requestsOf(experiments, { ...one, sent: one.sent.filter((_, index) => isServerError(one.responses[index])) }),
+      ),
+  );
+
+/** The requests that got no response at all after a cut, although their service kept running. */
+export const strandedByCuts = (experiments: Experiments): string[] =>
+  distinct(
+    experiments.all
+      .filter((one) => experiments.faultOf(one) === 'cut' && !one.hasCrashed && one.responses[0]?.status === null)
+      .filter(({ startMs, endMs, waitedMs }) => endMs - waitedMs - startMs >= RESPONSE_TIMEOUT_MS)
+      .flatMap((one) => requestsOf(experiments, one)),
+  );
+
+/** The webhooks that undo a later one if they arrive after it. Only their sender knows whether that can happen. */
+export const orderedDeliveriesOf = (experiments: Experiments): string[] =>
+  distinct(
+    experiments.all.flatMap((reversed) => {
+      const [later = 0, earlier = later] = reversed.sent;
+      const areDeliveries = earlier < later && reversed.sent.every((one) => experiments.hasIdentity(one));
+      if (reversed.action || !areDeliveries || !reversed.responses.every(({ isAcknowledged }) => isAcknowledged))
+        return [];
+      const normal = experiments.normalOf(later);
+      const isUndone = differencesOf(normal.effect, normal.compared(reversed.changes)).some(
+        (one) => one.op === 'update' && isOtherState(one),
+      );
+      return isUndone ? requestsOf(experiments, { ...reversed, sent: [earlier] }) : [];
+    }),
+  );
+
+/** The connections to stores on which the writes' calls have no name. */
+export const encryptedEdgesOf = (experiments: Experiments): string[] =>
+  distinct(
+    experiments.setting.writes
+      .flatMap((_, write) => experiments.normalOf(write).calls)
+      .filter(
+        ({ to, role, command }) => experiments.setting.stores.includes(to) && role === 'write' && command === null,
+      )
+      .map(edgeText),
+  );

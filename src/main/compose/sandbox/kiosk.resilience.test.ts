@@ -1,0 +1,35 @@
+/** Defects that need a state or a request which no smoke test has. */
+import { expect, test, vi } from 'vitest';
+import { RUN_LIMIT_MS } from '../resilience/weak-project.testing.ts';
+import { checksIn, openMarket } from './market.testing.ts';
+
+const CHECKS = [
+  'POST /discounts pair',
+  'POST /stamps pair',
+  'PATCH /stall pair',
+  'DELETE /papers/* twice',
+  'DELETE /poster twice',
+  'POST /purchase/callback pair',
+  'POST /topups cut',
+  'POST /regulars cut',
+  'GET /purchase/return twice',
+  'GET /purchase/return pair',
+];
+
+test('finds each, and clears its fix', { tags: ['slow', 'postgres'], timeout: RUN_LIMIT_MS }, async () => {
+  const kiosk = openMarket('kiosk-smoke.mjs');
+  const run = () => kiosk.test('--faults', 'cut,twice,pair', '--arrival-timeout', '2s');
+  expect(checksIn(await run(), 'weak')).toEqual(CHECKS);
+  vi.stubEnv('FIXED', '1');
+  const retest = await run();
+  expect(checksIn(retest, 'weak')).toEqual([]);
+  expect(checksIn(retest, 'fine')).toEqual(expect.arrayContaining([...CHECKS, 'POST /tips cut']));
+});
+
+test('finds a callback that overtakes its row', { tags: ['slow', 'postgres'], timeout: RUN_LIMIT_MS }, async () => {
+  const kiosk = openMarket('parcel-smoke.mjs');
+  const run = () => kiosk.test('--faults', 'twice', '--arrival-timeout', '2s');
+  expect(checksIn(await run(), 'weak')).toEqual(['POST /parcels twice']);
+  vi.stubEnv('FIXED', '1');
+  expect(checksIn(await run(), 'fine')).toEqual(['POST /parcels twice']);
+});

@@ -1,0 +1,64 @@
+/** Lowers a limit in the copy's data that no number of repeats would reach, such as the 1,000 uses of a coupon. */
+import type { RowChange } from '#protocol/store-changes.ts';
+import { columnOf } from '#core/compose/resilience/experiments/differences.ts';
+import { tableOf } from '#core/compose/resilience/experiments/encode.ts';
+import { isInsert } from '#core/compose/resilience/experiments/points.ts';
+import {
+  additionFor,
+  capsOf,
+  storedLimitsOf,
+  type StoredLimit,
+} from '#core/compose/resilience/experiments/stored-limits.ts';
+import { restore } from './bench.ts';
+import type { Context, Tester } from './tester.ts';
+import { inState, type Pair } from './variants.ts';
+
+/** Each costs at least one experiment. */
+const LIMITS_MAX = 6;
+
+/** `repeats` are the changes of two clients that have sent the write in turn. */
+export async function findLimits(
+  { bench, experiments }: Context,
+  write: number,
+  repeats: readonly RowChange[][],
+): Promise<StoredLimit[]> {
+  const { stores, setting, writes } = bench;
+  const reads = experiments.normalOf(write).calls.filter((call) => !isInsert(call) || call.readsToo);
+  const read = stores.tables.filter(({ store, table }) =>
+    reads.some((call) => call.to === store && (tableOf(call) === table || call.joins?.includes(table))),
+  );
+  await restore(bench, writes.stateOf(write));
+  const rows = await Promise.all(read.map(({ store, table }) => stores.rows(store, table)));
+  return storedLimitsOf(repeats, rows.flat(), stores.tables)
+    .filter(({ store }) => !setting.keyStores.includes(store))
+    .slice(0, LIMITS_MAX);
+}
+
+/** The two writes in a state in which the second is refused after the first. Null if these numbers limit nothing. */
+export async function atLastItem(
+  context: Context,
+  tester: Tester,
+  pair: Pair,
+  limit: StoredLimit,
+): Promise<Pair | null> {
+  const { bench } = context;
+  const lowered = Object.keys(limit.values).map((name) => columnOf(limit, name));
+  const caps = capsOf(limit);
+  for (let cap = caps.next(); !cap.done;) {
+    await restore(bench, bench.writes.stateOf(pair[0]));
+    // A constraint may forbid a limit below what has been used.
+    const state = await bench.stores.add(limit.store, additionFor(limit, cap.value)).then(
+      () => bench.stores.save(),
+      () => null,
+    );
+    let fitting = 0;
+    if (state !== null) {
+      const [write, other] = [inState(context, pair[0], state, { lowered }), inState(context, pair[1], state)];
+      const { responses } = await tester.refer({ write, sent: [other, write] });
+      fitting = responses.filter(({ isAcknowledged }) => isAcknowledged).length;
+      if (fitting === 1) return [write, other];
+    }
+    cap = caps.next(fitting);
+  }
+  return null;
+}
