@@ -24,14 +24,13 @@ import { FaultLock } from '../../shared/store/project-lock.ts';
 import { ProjectTaps } from './project-taps.ts';
 import { logsOfRuns } from './run-logs.ts';
 import { hooksOfProject, type HookOptions, type ServiceHooks } from './service-hooks.ts';
+import { hostPortsOf, tapTargetOf } from './tap-target.ts';
 
 /** Interval at which the containers are polled, in case an engine event was missed. */
 const RESYNC_MS = 5_000;
 const RETRY_MS = 1_000;
 /** Maximum delay between traffic and the tap report that contains it. */
 const REPORTED_WITHIN_MS = 2_000;
-/** Approximate start of the ephemeral port range, where a bound UDP socket is probably a client's. */
-const EPHEMERAL_PORTS_FROM = 32_768;
 
 export type ProjectSessionOptions = {
   project: ProjectInfo;
@@ -271,7 +270,12 @@ export class ProjectSession {
     signal.addEventListener('abort', () => clearInterval(timer));
     while (!signal.aborted) {
       try {
-        await this.docker.watch(this.composeName, signal, () => this.#refreshInBackground(), onListening);
+        await this.docker.watch(
+          this.composeName,
+          signal,
+          (startedId) => this.#refreshInBackground(startedId),
+          onListening,
+        );
       } catch (cause) {
         this.#engineLost(cause);
       }
@@ -281,7 +285,13 @@ export class ProjectSession {
     }
   }
 
-  #refreshInBackground(): void {
+  /** A short job may exit, and so lose its address, before a whole listing has reached it. */
+  #refreshInBackground(startedId?: string): void {
+    for (const { node } of this.containers.filter(({ container }) => container.id === startedId))
+      this.docker
+        .container(this.container(node).id)
+        .then((container) => container?.addresses[0] && this.taps.updateAddresses([tapTargetOf({ node, container })]))
+        .catch(() => undefined);
     this.refresh().catch(() => undefined);
   }
 
@@ -313,9 +323,7 @@ export class ProjectSession {
 
   /** Treats a host-network container's listening ports as published, since Docker does not report them. */
   #updateListeningPorts(node: string, listeners: readonly TapListener[]): void {
-    const ports = listeners
-      .filter(({ transport, port }) => transport === 'tcp' || port < EPHEMERAL_PORTS_FROM)
-      .map(({ transport, port }): ServicePort => ({ container: port, protocol: transport, host: port }));
+    const ports = hostPortsOf(listeners);
     if (JSON.stringify(ports) === JSON.stringify(this.#listening.get(node) ?? [])) return;
     this.#listening.set(node, ports);
     this.#refreshInBackground();
@@ -368,14 +376,7 @@ export class ProjectSession {
       ({ container: { state, networkOf } }) =>
         (state === 'running' || state === 'paused') && !nodeById.has(networkOf ?? ''),
     );
-    const tapTargets = tappable.map(({ node, container: { id, startedAtMs, addresses, facts } }) => ({
-      node,
-      id,
-      startedAtMs,
-      addresses,
-      hostNetwork: facts.hostNetwork,
-      ports: facts.ports,
-    }));
+    const tapTargets = tappable.map(tapTargetOf);
     this.taps.updateAddresses(tapTargets);
     for (const service of neededServices(containers.map(({ facts }) => facts))) this.#dependencies.add(service);
     const isDependency = ({ node }: { node: string }) =>

@@ -20,7 +20,7 @@ import type { TapFaultState, TapFlow, TapListener, TapReport, TapRuleCounts } fr
 import { entryLatencies } from '#core/compose/project/entry-requests.ts';
 import { heartbeatEvents } from '#core/shared/services/heartbeats.ts';
 import { lookupEvents, NO_LOOKUPS } from '#core/compose/project/lookups.ts';
-import type { Measuring, ServicePort } from '#core/shared/services/project.ts';
+import type { Measuring } from '#core/shared/services/project.ts';
 import { plainLines, errorLine } from '#core/shared/services/tool-output.ts';
 import type { Connection } from '#core/shared/services/traffic.ts';
 import type { JournalBody } from '#core/shared/state/journal.ts';
@@ -37,19 +37,9 @@ import {
 import { Semaphore } from '../../shared/engine/concurrency.ts';
 import type { Tap } from '../tap/tap.ts';
 import { LoopbackWatch } from './loopback-watch.ts';
+import type { TapTarget } from './tap-target.ts';
 import { RequestFeed, type RequestListener, type RequestSubscription } from '../requests/request-feed.ts';
 
-/** A running container to attach a tap to. A restart keeps `id` but changes `startedAtMs`, and needs a new tap. */
-export type TapTarget = {
-  node: string;
-  id: string;
-  startedAtMs: number;
-  addresses: readonly string[];
-  /** Whether the container uses the host network. All such containers share one tap. */
-  hostNetwork: boolean;
-  /** The container's ports that are published on the host. */
-  ports: readonly ServicePort[];
-};
 export type ProjectTapsOptions = {
   /**
    * Starts a tap for the container with this id. If `container` is null, starts the loopback tap that all host-network

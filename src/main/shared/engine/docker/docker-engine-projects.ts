@@ -115,22 +115,22 @@ export class DockerProjects {
    * did not create. Throws `engine-unavailable`.
    */
   async containers(project: string): Promise<ProjectContainer[]> {
-    const { docker, call, time, syncClock } = this.#client;
+    const { docker, call, syncClock } = this.#client;
     const filters = { label: [`${COMPOSE_LABELS.project}=${project}`] };
     await syncClock();
     const [members, foreign] = await Promise.all([
       call(docker.listContainers({ all: true, filters })),
       this.#foreignContainers(project),
     ]);
-    const list = [...members, ...foreign];
-    const results = await Promise.all(
-      list.map(async ({ Id }) => {
-        // The container may have been removed since it was listed.
-        const inspected = await call(docker.getContainer(Id).inspect(), { node: Id }).catch(nullIfUnknown);
-        return inspected && readContainer(inspected, time);
-      }),
-    );
+    const results = await Promise.all([...members, ...foreign].map(({ Id }) => this.container(Id)));
     return results.filter((container) => container !== null);
+  }
+
+  /** Null if it has been removed. */
+  async container(id: string): Promise<ProjectContainer | null> {
+    const { docker, call, time } = this.#client;
+    const inspected = await call(docker.getContainer(id).inspect(), { node: id }).catch(nullIfUnknown);
+    return inspected && readContainer(inspected, time);
   }
 
   /** Lists what outlives `compose down`: the project's volumes, and running non-Compose containers in its networks. */
@@ -177,12 +177,17 @@ export class DockerProjects {
    * @param onListening called once the subscription is active
    * Throws engine-unavailable when the engine goes away.
    */
-  async watch(project: string, signal: AbortSignal, onChange: () => void, onListening: () => void): Promise<void> {
+  async watch(
+    project: string,
+    signal: AbortSignal,
+    onChange: (startedId?: string) => void,
+    onListening: () => void,
+  ): Promise<void> {
     const ended = new AbortController();
     const until = AbortSignal.any([signal, ended.signal]);
     const follow = async (label: string, onOpen?: () => void) => {
-      for await (const { Action = '' } of this.#events({ label: [`${label}=${project}`] }, until, onOpen))
-        if (!LEAVES_STATE.test(Action)) onChange();
+      for await (const { Action = '', Actor } of this.#events({ label: [`${label}=${project}`] }, until, onOpen))
+        if (!LEAVES_STATE.test(Action)) onChange(Action === 'start' ? Actor?.ID : undefined);
     };
     // A Docker filter matches only containers that have all of its labels. To match either label, open one stream for
     // each.
