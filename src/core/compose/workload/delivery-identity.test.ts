@@ -15,6 +15,11 @@ test.each([
   ['an idempotency key in its body', request({ idempotencyKey: '1' }), true],
   ['a short id', request({ id: 'sku_1' }), false],
   ['a short id, to a webhook', request({ id: 'evt_1' }, [], { target: '/stripe/webhook' }), true],
+  [
+    'an event’s id and a cookie, to a webhook',
+    request({ event_id: ID }, [['Cookie', 'a=b']], { target: '/hooks' }),
+    true,
+  ],
   ['a number', request({ id: 7 }), false],
   ['the id of a JSON-RPC call', request({ id: ID, method: 'add' }), false],
   ['no JSON object', request(null), false],

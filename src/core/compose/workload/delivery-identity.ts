@@ -13,15 +13,16 @@ export function hasOwnIdentity(request: Captured, earlier: readonly Captured[]):
   const { headers, body, startUs, target } = request;
   if (headers.some(([name]) => IDENTITY_HEADER.test(name))) return true;
   const fields = fieldsOf(body);
+  const isWebhook = /hook/i.test(target);
   const isOwn = (id: unknown): boolean =>
     typeof id === 'string' &&
-    (/hook/i.test(target) ? TYPED_ID : GENERATED_ID).test(id) &&
+    (isWebhook ? TYPED_ID : GENERATED_ID).test(id) &&
     !earlier.some((other) => other.startUs < startUs && other.response.body?.includes(id));
   return Object.entries(fields).some(([name, value]) => {
     if (name === 'id') return fields['method'] === undefined && isOwn(value);
     if (IDEMPOTENCY_FIELD.test(name)) return Boolean(value);
     // In a user's request, an event is more likely a concert.
-    return DELIVERY_FIELD.test(name) && !isAuthenticated(request) && isOwn(value);
+    return DELIVERY_FIELD.test(name) && (isWebhook || !isAuthenticated(request)) && isOwn(value);
   });
 }
 
