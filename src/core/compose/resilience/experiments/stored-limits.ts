@@ -18,7 +18,7 @@ const lettersOf = (name: string): string => name.replaceAll('_', '').toLowerCase
 const referencesOf = (tables: readonly TrackedTable[], row: RowChange): Record<string, string> =>
   tables.find((one) => placeOf(one) === placeOf(row))?.references ?? {};
 
-/** A number refers to a row by a foreign key or by its column's name. A text does so if only one row of a table has it. */
+/** A number refers to a row by a foreign key or by its column's name. A text does so if only one row of another table has it. */
 function referredBy(sources: RowChange[], rows: readonly RowChange[], tables: readonly TrackedTable[]): RowChange[] {
   const holders = Map.groupBy(
     rows.flatMap((row) => [...new Set(Object.values(row.after ?? {}))].map((value) => ({ row, value }))),
@@ -28,7 +28,14 @@ function referredBy(sources: RowChange[], rows: readonly RowChange[], tables: re
     Object.entries(source.after ?? {}).flatMap(([name, value]) => {
       const same = (holders.get(value) ?? []).map(({ row }) => row);
       if (typeof value === 'string' && value.length >= CODE_LENGTH_MIN)
-        return [...Map.groupBy(same, placeOf).values()].filter(({ length }) => length === 1).flat();
+        return [
+          ...Map.groupBy(
+            same.filter((row) => placeOf(row) !== placeOf(source)),
+            placeOf,
+          ).values(),
+        ]
+          .filter(({ length }) => length === 1)
+          .flat();
       const [parent, stem] = [referencesOf(tables, source)[name], lettersOf(name).replace(/id$/, '')];
       return same.filter(
         ({ table, key, after }) =>
