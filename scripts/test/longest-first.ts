@@ -43,6 +43,7 @@ const LONGEST: Record<string, string[]> = {
     'real-apps-wordpress',
     'market-defects',
     'market-fixed',
+    'kiosk',
     'library',
     'harbour',
     'real-apps-celery',

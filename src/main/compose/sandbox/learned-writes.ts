@@ -1,5 +1,6 @@
 /** Turns the steps of a journey into the writes that a sandbox tests. */
 import type { SeenWrite } from '#contract/sandbox-schema.ts';
+import { lettersOf } from '#core/compose/resilience/experiments/encode.ts';
 import { message, type ResilienceMessage } from '#core/compose/resilience/message.ts';
 import type { HttpResponse } from '#core/compose/resilience/recording/response-classifier.ts';
 import { templateOf } from '#core/compose/workload/carried-values.ts';
@@ -66,8 +67,6 @@ export function requestOf({ node, port, method, target, headers, body }: Capture
   };
   return new ProjectRequest(spec, { service: node, port }, []);
 }
-
-const lettersOf = (name: string): string => name.replaceAll('_', '').toLowerCase();
 
 /** A response may show the whole record. A flag that the write leaves alone says nothing about its success, and others may flip it. */
 function withOtherFlags(response: HttpResponse, keptColumns: readonly string[]): HttpResponse[] {

@@ -47,8 +47,12 @@ export const possibleRivalsIn = (
       }),
   );
 
-/** `bench` must have the `possible` ones as its writes. One that the user has named stays, so that its row says why it is not tested. */
-export async function confirmRivals(bench: Bench, possible: readonly Rival[]): Promise<Rival[]> {
+/** `bench` must have the `possible` ones as its writes. If a pattern names nothing else, its read stays, so that a row says why it is not tested. */
+export async function confirmRivals(
+  bench: Bench,
+  possible: readonly Rival[],
+  writes: readonly LearnedWrite[],
+): Promise<Rival[]> {
   const rivals = new Map<string, Rival>();
   for (const [write, rival] of possible.entries()) {
     const setsState = async (sends: boolean): Promise<boolean> => {
@@ -64,6 +68,7 @@ export async function confirmRivals(bench: Bench, possible: readonly Rival[]): P
     // A state that cannot be restored is reported in the row of its own write.
     if (await isRival().catch(() => false)) rivals.set(rival.label, rival);
   }
-  const named = possible.filter(({ label, patterns }) => patterns.length > 0 && !rivals.has(label));
+  const matched = new Set([...writes, ...rivals.values()].flatMap(({ patterns }) => patterns));
+  const named = possible.filter(({ patterns }) => patterns.some((pattern) => !matched.has(pattern)));
   return [...rivals.values(), ...new Map(named.map((one) => [one.label, one])).values()];
 }

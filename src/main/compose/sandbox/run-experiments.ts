@@ -60,7 +60,10 @@ export async function runExperiments(
     signal,
     writes: new Writes(options, some),
   });
-  const writes = [...learned.writes, ...(await confirmRivals(benchFor(learned.rivals), learned.rivals))];
+  const writes = [
+    ...learned.writes,
+    ...(await confirmRivals(benchFor(learned.rivals), learned.rivals, learned.writes)),
+  ];
   const bench = benchFor(writes);
   record({
     type: 'sandbox',

@@ -1,4 +1,5 @@
 /** Derives the cases that a smoke test does not contain: two writes on one record, one on two records, swapped records, other texts, numbers or fields, and an edit during a job. */
+import { lettersOf } from '#core/compose/resilience/experiments/encode.ts';
 import type { EventOf } from '#core/compose/resilience/recording/events.ts';
 import { fillTemplate } from '#core/compose/workload/carried-values.ts';
 import type { Noted } from '#core/compose/workload/learned-requests.ts';
@@ -119,8 +120,14 @@ export async function withOtherTexts(context: Context, write: number): Promise<n
 export function* withOtherFields(context: Context, write: number): Generator<number> {
   const { writes } = context.bench;
   const { template } = writes.learned[write] ?? {};
-  const updates = context.experiments.normalOf(write).effect.some(({ op }) => op === 'update');
-  if (!template || !updates || writes.freshCopyOf(write)) return;
+  if (!template || writes.freshCopyOf(write)) return;
+  const { method, body } = template.noted.captured;
+  // A transfer also updates rows, but is no edit: it would lack its amount.
+  const isEdited = (column: string): boolean => method !== 'POST' || lettersOf(body).includes(`"${lettersOf(column)}"`);
+  const edits = context.experiments
+    .normalOf(write)
+    .effect.some(({ op, cells }) => op === 'update' && Object.keys(cells).some(isEdited));
+  if (!edits && !rewritesText(context, write)) return;
   const exchanges = [...template.history.keys()].map(({ captured }) => captured);
   for (const captured of otherFields(template.noted.captured, exchanges).slice(0, FIELDS_MAX))
     yield derive(context, write, requestOf(captured), writes.stateOf(write));

@@ -42,6 +42,8 @@ function withRenewedTimes(rows: readonly RowChange[]): RowChange[] {
   });
 }
 
+/** Equal for a column and its field, as for `is_open` and `isOpen`. */
+export const lettersOf = (name: string): string => name.replaceAll('_', '').toLowerCase();
 export const tableOf = ({ command }: Pick<ExperimentCall, 'command'>): string => command?.split(' ').at(-1) ?? '';
 export const placeOf = ({ store, table }: Pick<Change, 'store' | 'table'>): string => `${store}: ${table}`;
 

@@ -99,6 +99,10 @@ const isOneMore = (call: UsualCall | undefined, difference: Difference): boolean
   placeOf(difference) === `${call?.to}: ${call?.command}` &&
   difference.seen === difference.expected + 1;
 
+/** A file is as gone after two calls as after one. */
+const isRepeatedDeletion = (one: Difference): boolean =>
+  one.op === 'call' && one.table.startsWith('DELETE /') && one.expected > 0 && one.seen > one.expected;
+
 export const isJobRow = ({ jobTables }: NormalOutcome, difference: Difference): boolean =>
   difference.op === 'insert' && jobTables.has(placeOf(difference));
 
@@ -242,6 +246,7 @@ export function judgeRace(
         (difference) =>
           isIn(scope, difference) &&
           !isRecord(difference) &&
+          !(areDeletions && isRepeatedDeletion(difference)) &&
           !normals.some(
             (normal) =>
               normal.isQueue(difference.store) || isJobRow(normal, difference) || isMerged(normal, difference),

@@ -1,7 +1,7 @@
 /** Finds the numbers in the stores that may limit a write, and the value at which only one more fits. Pure. */
 import type { Addition, Row, RowChange, TrackedTable } from '#protocol/store-changes.ts';
 import { isKeyName } from '#protocol/store-reading.ts';
-import { placeOf } from './encode.ts';
+import { lettersOf, placeOf } from './encode.ts';
 import { ITEMS_MAX, REPEATS_MAX } from './limits.ts';
 
 /** Numbers of one row, which are lowered together. */
@@ -13,7 +13,6 @@ const CODE_LENGTH_MIN = 3;
 
 const keyOf = ({ key, after }: RowChange): Row => Object.fromEntries(key.map((name) => [name, after?.[name] ?? null]));
 const identityOf = (row: RowChange): string => JSON.stringify([placeOf(row), keyOf(row)]);
-const lettersOf = (name: string): string => name.replaceAll('_', '').toLowerCase();
 
 const referencesOf = (tables: readonly TrackedTable[], row: RowChange): Record<string, string> =>
   tables.find((one) => placeOf(one) === placeOf(row))?.references ?? {};
