@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { at, call, inserted, Notes } from './experiments.testing.ts';
 import { areComplete, patienceMs } from './patience.ts';
+import { killsOf } from './points.ts';
 
 const [order, item] = [call('INSERT orders'), call('INSERT items')];
 const rows = [inserted('orders', { id: 1 })];
@@ -39,4 +40,20 @@ test('a queued job is awaited, although its table is not compared', () => {
     return patienceMs(notes.experiments.normalOf(0), cut, notes.experiments.judge(cut), circumstances);
   });
   expect(waits).toEqual([100_000, 3_000]);
+});
+
+test('a worker is killed before it acknowledges its job, which is then awaited although the worker polls again', () => {
+  const job = (command: string, to = 'redis') => call(command, { from: 'worker', to, isJob: true });
+  const [work, acknowledgement, poll] = [job('INSERT mails', 'db'), job('EVALSHA'), job('BZPOPMIN')];
+  const [rows, enqueue] = [[inserted('mails', { id: 1 })], call('LPUSH', { to: 'redis' })];
+  const notes = new Notes([{ request: 'POST /', appended: [] }]).learn(0, {
+    rows,
+    calls: [enqueue, work, acknowledgement, poll],
+  });
+  const normal = notes.experiments.normalOf(0);
+  expect(killsOf(normal, () => true).map(({ point }) => point.command)).toEqual(['INSERT mails', 'EVALSHA']);
+  const calls = [enqueue, work, { ...acknowledgement, isUnserved: true as const }, poll];
+  const killed = notes.run({ write: 0, sent: [0], action: at('kill', acknowledgement) }, { rows, calls });
+  const circumstances = { arrivalMs: 77_000, hasWaited: false, isKnown: false, slowestRecoveryMs: 0 };
+  expect(patienceMs(normal, killed, notes.experiments.judge(killed), circumstances)).toBe(77_000);
 });

@@ -4,7 +4,7 @@ import { placeOf } from './encode.ts';
 import { unservedIn, type Judgement } from './judge.ts';
 import { holdsTime } from './left-locks.ts';
 import { callKey, isWrite, type NormalOutcome } from './normal-outcome.ts';
-import { comparesReads, hasJobs, isRace, meetsJob } from './points.ts';
+import { comparesReads, hasJobs, isFaulted, isRace, meetsJob } from './points.ts';
 
 export const RESPONSE_TIMEOUT_MS = 30_000;
 /** Most workers poll at least this often. */
@@ -146,7 +146,9 @@ export function patienceMs(
     return hasLeftAnything(normal, experiment) ? usualMs : 0;
   // A job that has not ended will run again, and may then repeat its work.
   const last = normal.calls.findLast((call) => call.isJob && isWrite(call));
-  const isPending = unservedIn(normal, experiment).some((call) => call === last);
+  const isPending = unservedIn(normal, experiment).some(
+    (call) => call === last || (isKill && call.isJob && isFaulted(experiment, call)),
+  );
   // A fault may have started the job a second time. That run must not end in the next experiment.
   const rerunMs = experiment.action ? progressMs(experiment, usualMs) + usualMs / 2 : 0;
   if (!isPending) return Math.max(rerunMs, experiment.sent.length > 1 ? usualMs : 0);

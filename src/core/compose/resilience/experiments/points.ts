@@ -35,7 +35,7 @@ export function at(normal: NormalOutcome, type: Action['type'], call: UsualCall)
   return { type, point };
 }
 
-const isFaulted = ({ action }: Pick<ExperimentPlan, 'action'>, call: UsualCall): boolean =>
+export const isFaulted = ({ action }: Pick<ExperimentPlan, 'action'>, call: UsualCall): boolean =>
   action !== undefined && pointKey(call) === pointKey(action.point);
 
 const isTried = ({ nth }: UsualCall): boolean => nth < LOOP_ITEMS_MAX;
@@ -344,8 +344,8 @@ function keyEndOf(normal: NormalOutcome): Unit | undefined {
 
 /**
  * A restart takes seconds, so each service is killed at most five times: after the request's first step, which may take a lock,
- * after its first one that stays, before it ends a key, before its job's first write, and before the job's last call, which
- * usually acknowledges it.
+ * after its first one that stays, before it ends a key, before its job's first write, and before the job is acknowledged.
+ * That is the first call to its queue after its work; later ones wait for the next job.
  */
 export function killsOf(normal: NormalOutcome, canKill: (service: string) => boolean): Action[] {
   const units = unitsOf(normal).filter((unit) => matters(normal, unit));
@@ -353,12 +353,13 @@ export function killsOf(normal: NormalOutcome, canKill: (service: string) => boo
   const byService = (some: Unit[]): Unit[][] => [...Map.groupBy(some, ({ last }) => last.from).values()];
   const stays = ({ calls }: Unit): boolean =>
     calls.some((call) => normal.effect.some(({ table }) => table === tableOf(call)));
+  const isWork = ({ last }: Unit): boolean => !normal.isQueue(last.to);
   const chosen = [
     ...[0, Math.max(0, request.findIndex(stays))].flatMap((step) =>
       byService(request.slice(step + 1)).map((own) => own[0]),
     ),
     keyEndOf(normal),
-    ...byService(job).flatMap((own) => [own.find(({ last }) => !normal.isQueue(last.to)), own.at(-1)]),
+    ...byService(job).flatMap((own) => [own.find(isWork), own[own.findLastIndex(isWork) + 1] ?? own.at(-1)]),
   ];
   return [...new Set(chosen)].flatMap((unit) => (unit && canKill(unit.last.from) ? at(normal, 'kill', unit.last) : []));
 }
