@@ -139,6 +139,20 @@ const EXPECTED: Record<string, string[]> = {
     'PUT /teams/* twice: race',
   ],
   'undone-steps-new': [],
+  'reported-shop-old': [
+    ...['POST /carts/*/checkout', 'POST /webhooks/* #0d7cef', 'GET /orders/*/return'].map(racedInPair),
+    'GET /orders/*/return twice: race',
+    'POST /orders/*/refund cut: repeated-write',
+  ],
+  'reported-shop-new': [],
+  'reported-teams-old': [
+    ...['PATCH /teams/*/settings', 'DELETE /documents/*'].map(racedInPair),
+    'DELETE /documents/* twice: race',
+    'POST /invitations/*/accept cut: partial-write',
+    'DELETE /expenses/* cut: partial-write',
+  ],
+  // A file that is deleted after the commit can stay.
+  'reported-teams-new': ['DELETE /expenses/* cut: lost-work', 'DELETE /expenses/* cut: partial-write'],
   // Both give two collections one slug.
   'vendure-3.7.2': ['POST server:3000/admin-api #CreateCollection twice: race'],
   'vendure-3.7.3': ['POST server:3000/admin-api #CreateCollection twice: race'],
@@ -162,6 +176,7 @@ test.each(recordingsIn('writes'))('%s', (name) => {
 
 test.each([
   ['double-booking-old', /When: +the first waits before INSERT bookings, after SELECT bookings/],
+  ['reported-shop-old', /When: +Orrery lowers .*coupons\.max_uses until only one more fits/],
   ['signup-orphan-old', /Fix: +Make all of these changes in one transaction/],
   ['task-before-commit-old', /Fix: +The job can start before the transaction has committed/],
   ['locks-and-caches-old', /Fix: +Keep the job in a durable queue/],
@@ -178,6 +193,7 @@ test.each([
   ['locks-and-caches', 10],
   ['late-jobs', 4],
   ['undone-steps', 7],
+  ['reported-shop', 5],
 ])('each fix of %s is confirmed, also where a lock is no part of the outcome', (project, count) => {
   const [old = [], fixed = []] = ['old', 'new'].map((name) => reportOf(`writes/${project}-${name}`).writes);
   const retest = retestedWrites(withRetests(old, fixed));
@@ -195,6 +211,12 @@ test('only Vendure 3.7.2 lets the job of a collection overtake its commit', () =
 test('two writes of Vendure that lose the same job are one finding, whatever it would have done', () => {
   const findings = writeFindingsOf(reportOf('writes/vendure-products').writes);
   expect(findings.flatMap(({ kind, writes }) => (kind === 'race' ? [] : writes?.requests.length))).toEqual([2, 2]);
+});
+
+test('a race that doubles a log row, and from another state also a count, is one finding', () => {
+  const findings = writeFindingsOf(reportOf('writes/reported-teams-old').writes);
+  const own = findings.filter(({ writes }) => writes?.requests.includes('DELETE api:8000/documents/*'));
+  expect(own.map(({ writes }) => writes)).toMatchObject([{ places: ['db: teams'], faults: ['twice', 'pair'] }]);
 });
 
 test('the command of a replayed finding stays in a sandbox', async () => {
