@@ -1,4 +1,5 @@
 /** Tells a request that names itself, and so must take effect once however often it is delivered. Pure. */
+import { parseJson } from './json-text.ts';
 import { isAuthenticated, type Captured } from './learned-requests.ts';
 
 const IDENTITY_HEADER = /idempotency|signature|hmac|delivery|(?:webhook|event)-id/i;
@@ -12,7 +13,7 @@ const TYPED_ID = /^(?=.*\d)(?=.*[a-z])[\w-]+$/i;
 export function hasOwnIdentity(request: Captured, earlier: readonly Captured[]): boolean {
   const { headers, body, startUs, target } = request;
   if (headers.some(([name]) => IDENTITY_HEADER.test(name))) return true;
-  const fields = fieldsOf(body);
+  const fields = Object(parseJson(body)) as Record<string, unknown>;
   const isWebhook = /hook/i.test(target);
   const isOwn = (id: unknown): boolean =>
     typeof id === 'string' &&
@@ -24,12 +25,4 @@ export function hasOwnIdentity(request: Captured, earlier: readonly Captured[]):
     // In a user's request, an event is more likely a concert.
     return DELIVERY_FIELD.test(name) && (isWebhook || !isAuthenticated(request)) && isOwn(value);
   });
-}
-
-function fieldsOf(body: string): Record<string, unknown> {
-  try {
-    return Object(JSON.parse(body)) as Record<string, unknown>;
-  } catch {
-    return {};
-  }
 }
