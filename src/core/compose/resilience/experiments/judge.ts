@@ -198,7 +198,7 @@ export function judgeLate(normal: NormalOutcome, { changes }: Experiment): Judge
  * Judges two requests that ran at once. `references` sent one of them, or both in turn, from the same state. The outcome
  * must be that of a reference which has every acknowledged request. `isLast`: a client that began after the first one had
  * finished was refused in an earlier step, so the second must not simply succeed too. Two equal requests may both succeed where
- * a repeat is refused, as two deletions do, unless the write `isSingleUse`. If they `areDeletions` of one kind, they may also
+ * a repeat is refused, as two deletions do, unless the write `isSingleUse`. If they `areDeletions` of one record, they may also
  * come from two users.
  */
 export function judgeRace(
@@ -225,7 +225,7 @@ export function judgeRace(
     one.column === undefined &&
     one.seen - one.expected <= records.filter((place) => place === placeOf(one)).length;
   const nothing = { ...experiment, sent: [], changes: [], calls: [] };
-  const alone = experiment.sent.flatMap((write) =>
+  const alone = experiment.sent.map((write) =>
     references
       .filter(({ sent }) => String(sent) === String(write))
       .slice(0, 1)
@@ -233,9 +233,11 @@ export function judgeRace(
   );
   const exceedsLimit = (reference: Experiment): boolean =>
     (isSingleUse && acknowledged.length > acknowledgedIn(reference).length) ||
-    (isLast && acknowledged.length > 1 && differencesOf(alone, outcomeIn(reference).changes).every(isSum));
+    (isLast && acknowledged.length > 1 && differencesOf(alone.flat(), outcomeIn(reference).changes).every(isSum));
+  const deleteOneRecord =
+    areDeletions && differencesOf(alone[0] ?? [], alone[1] ?? []).every(({ type }) => type === 'value');
   const accepts = (reference: Experiment): boolean =>
-    acknowledged.every((write) => acknowledgedIn(reference).some((one) => one === write || areDeletions));
+    acknowledged.every((write) => acknowledgedIn(reference).some((one) => one === write || deleteOneRecord));
   const results = [...references, nothing]
     .filter(({ sent }) => sent.length >= acknowledged.length && acknowledged.every((write) => sent.includes(write)))
     .map((reference) => ({
@@ -246,7 +248,7 @@ export function judgeRace(
         (difference) =>
           isIn(scope, difference) &&
           !isRecord(difference) &&
-          !(areDeletions && isRepeatedDeletion(difference)) &&
+          !(deleteOneRecord && isRepeatedDeletion(difference)) &&
           !normals.some(
             (normal) =>
               normal.isQueue(difference.store) || isJobRow(normal, difference) || isMerged(normal, difference),

@@ -359,7 +359,10 @@ export function killsOf(normal: NormalOutcome, canKill: (service: string) => boo
       byService(request.slice(step + 1)).map((own) => own[0]),
     ),
     keyEndOf(normal),
-    ...byService(job).flatMap((own) => [own.find(isWork), own[own.findLastIndex(isWork) + 1] ?? own.at(-1)]),
+    ...byService(job).flatMap((own) => [
+      own.find(isWork),
+      (own.some(isWork) && own[own.findLastIndex(isWork) + 1]) || own.at(-1),
+    ]),
   ];
   return [...new Set(chosen)].flatMap((unit) => (unit && canKill(unit.last.from) ? at(normal, 'kill', unit.last) : []));
 }

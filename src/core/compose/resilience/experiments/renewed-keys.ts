@@ -14,11 +14,13 @@ export const mayRenewKey = (normal: NormalOutcome, experiment: Experiment): bool
 export function judgeRenewedKey(normal: NormalOutcome, experiment: Experiment): Judgement | null {
   const judgement = judgeSingle(normal, experiment);
   const keyed = keyedCallsIn(normal, experiment);
+  const renewed = judgement.differences.filter(({ store, table }) =>
+    keyed.some(({ to, command }) => to === store && command === table),
+  );
   const isRenewed =
     experiment.responses[0]?.isAcknowledged === false &&
     judgement.kind === 'repeated-write' &&
-    judgement.differences.every(({ store, table }) =>
-      keyed.some(({ to, command }) => to === store && command === table),
-    );
-  return isRenewed ? { ...judgement, trigger: 'renewed-key' } : null;
+    judgement.differences.every(({ op }) => op === 'call') &&
+    renewed.length > 0;
+  return isRenewed ? { ...judgement, differences: renewed, trigger: 'renewed-key' } : null;
 }

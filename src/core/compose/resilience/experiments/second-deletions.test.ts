@@ -5,11 +5,13 @@ import { deletesAgain } from './second-deletions.ts';
 
 const reply = deleted('replies', { id: 1 });
 const hidden = updated('replies', { id: 1, is_hidden: 0 }, { is_hidden: 1 });
+const stated = (state: string) => updated('boards', { id: 1, state: 'busy' }, { state });
 const moved = (by: number) => updated('topics', { id: 1, n: 5 }, { n: 5 + by });
 
 test.each<[string, RowChange[], RowChange[], boolean]>([
   ['lowers a count again', [reply, moved(-1)], [reply, moved(-2)], true],
   ['refunds a hidden record again', [hidden, moved(30)], [hidden, moved(60)], true],
+  ['also sets another state', [reply, moved(-1), stated('quiet')], [reply, moved(-2), stated('empty')], true],
   ['changes nothing', [reply, moved(-1)], [reply, moved(-1)], false],
   ['raises a version', [reply, moved(1)], [reply, moved(2)], false],
   ['takes one more of a quantity', [moved(-1)], [moved(-2)], false],
@@ -29,10 +31,21 @@ test.each([
   const rows = [reply, moved(-1)];
   const notes = new Notes([{ request, appended: [] }]).learn(0, { rows });
   notes.record({ type: 'write-derived', atMs: 0, write: 1, of: 0 });
+  notes.run({ write: 0, sent: [1] }, { rows });
   notes.run({ write: 0, sent: [1, 0] }, { rows, statuses: [200, 404] });
   const race = notes.run(
     { write: 0, sent: [0, 1], action: at('hold', call('DELETE replies')) },
     { rows: [reply, moved(by)] },
   );
   expect(notes.experiments.judge(race).kind).toBe(kind);
+});
+
+test('deletions of two records must not both succeed if one record stays', () => {
+  const rows = [deleted('replies', { id: 2 })];
+  const notes = new Notes([{ request: 'DELETE /replies/*', appended: [] }]).learn(0, { rows: [reply] });
+  notes.record({ type: 'write-derived', atMs: 0, write: 1, of: 0 });
+  notes.run({ write: 0, sent: [1] }, { rows });
+  notes.run({ write: 0, sent: [1, 0] }, { rows, statuses: [200, 409] });
+  const race = notes.run({ write: 0, sent: [0, 1], action: at('hold', call('DELETE replies')) }, { rows });
+  expect(notes.experiments.judge(race).kind).toBe('race');
 });

@@ -17,8 +17,8 @@ export function deletesAgain(normal: NormalOutcome, inTurn: Experiment): boolean
   const more = differencesOf(normal.effect, normal.compared(inTurn.changes)).filter(({ op }) => op !== 'insert');
   return (
     removes &&
-    more.every((one) => one.op === 'update' && isSurplus(one)) &&
-    more.some((one) => one.op === 'update' && isAmount(one.expected?.by))
+    more.every((one) => one.op === 'update' && one.type !== 'extra') &&
+    more.some((one) => one.op === 'update' && isSurplus(one) && isAmount(one.expected?.by))
   );
 }
 

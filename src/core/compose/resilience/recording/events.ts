@@ -215,7 +215,7 @@ export const recordedEvent = z.discriminatedUnion('type', [
     isLate: z.literal(true).exactOptional(),
     /** The columns that Orrery has lowered in its state. */
     lowered: z.array(z.string()).exactOptional(),
-    /** It is a read of the same user, and shows what any request leaves. */
+    /** It is the write's nearest read, and shows what any request leaves. */
     isRead: z.literal(true).exactOptional(),
   }),
   /**

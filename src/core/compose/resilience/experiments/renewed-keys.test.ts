@@ -1,0 +1,21 @@
+import { expect, test } from 'vitest';
+import { at, call, inserted, Notes } from './experiments.testing.ts';
+
+const charge = (hash: string) => call('POST /charges', { to: 'payments', write: 'idempotent', hash, receipt: 1 });
+const [tax, insert] = [call('POST /rates', { to: 'taxes', write: 'once' }), call('INSERT orders')];
+
+test.each([
+  ['a', null],
+  ['b', 'repeated-write'],
+])('a retry with the key %s after a, which also repeats another call', (key, kind) => {
+  const rows = [inserted('orders', { id: 1 })];
+  const notes = new Notes([{ request: 'POST /orders', appended: [] }]).learn(0, {
+    rows,
+    calls: [tax, charge('a'), insert],
+  });
+  const retry = notes.run(
+    { write: 0, sent: [0, 0], action: { ...at('cut-before', insert), isRetried: true } },
+    { rows, statuses: [500, 200], calls: [tax, charge('a'), tax, charge(key), insert] },
+  );
+  expect(notes.experiments.judge(retry).kind).toBe(kind);
+});
