@@ -90,6 +90,8 @@ export class LearningService {
   #renewals = 0;
   #capture: Pick<Capture, 'end'> | null = null;
   #phase: LearningState['phase'] = 'idle';
+  /** Set while a capture ends for the trial of its reads. An idle phase in between would invite a click that is then lost. */
+  #isHandingOver = false;
   #addresses: string[] = [];
   /** The project's connections; null until the reads have been tried. */
   #connections: string[] | null = null;
@@ -203,7 +205,7 @@ export class LearningService {
     } finally {
       done.abort();
       client.close();
-      if (this.#phase === 'capturing') this.#enter('idle');
+      if (this.#phase === 'capturing' && !this.#isHandingOver) this.#enter('idle');
     }
   }
 
@@ -230,7 +232,15 @@ export class LearningService {
     signal: AbortSignal | undefined,
   ): Promise<LearningState> {
     this.#requireNoRun();
-    await this.#capture?.end();
+    this.#isHandingOver = true;
+    try {
+      await this.#capture?.end();
+    } catch (error) {
+      this.#enter('idle');
+      throw error;
+    } finally {
+      this.#isHandingOver = false;
+    }
     const { tried, chosen } = this.#results;
     const reads = [...this.#notebook.requests.values()].filter(({ kind }) => kind === 'read');
     await this.#try(reads, { rate }, signal);
