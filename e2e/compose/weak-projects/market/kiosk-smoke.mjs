@@ -1,7 +1,7 @@
 // An ordinary smoke test of the routes in kiosk.mjs.
 import { send } from './client.mjs';
 
-await send('POST', '/discounts', { code: 'WELCOME' });
+await send('POST', '/discounts', { code: 'WELCOME', cents: 40 });
 await send('POST', '/stamps', { cents: 85 });
 await send('PATCH', '/stall', { sign: 'Papers' });
 await send('DELETE', `/papers/${(await send('POST', '/papers')).id}`);

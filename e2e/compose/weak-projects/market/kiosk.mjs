@@ -14,10 +14,11 @@ const complete = (locking) => () =>
 const metered = (route) => async (body) => (await sql('update meters set requests = requests + 1'), route(body));
 
 export const kioskRoutes = {
-  'POST /discounts': ({ code }) =>
+  'POST /discounts': ({ code, cents }) =>
     transaction(async (run) => {
       const coupon = await first(run(`select * from coupons where code = $1 ${lock}`, code));
-      if (!coupon || (await run('select from discounts')).rowCount >= coupon.max_uses) return [409];
+      if (!coupon || cents > coupon.max_cents) return [400];
+      if ((await run('select from discounts')).rowCount >= coupon.max_uses) return [409];
       return created(await first(run('insert into discounts (code) values ($1) returning id', code)));
     }),
   'POST /stamps': ({ cents }) =>
@@ -64,11 +65,11 @@ export const kioskRoutes = {
   ),
   'POST /purchase/callback': complete('for update'),
   'GET /purchase/return': complete(lock),
-  async 'POST /topups'({ card }) {
+  'POST /topups': metered(async ({ card }) => {
     const headers = { 'idempotency-key': isFixed ? card : randomUUID() };
     const charge = await fetch('http://files:8000/charges', { method: 'POST', headers, body: '{}' });
     return add('insert into topups (charge) values ($1)', (await charge.json()).id);
-  },
+  }),
   'POST /regulars': ({ name }) =>
     transaction(async (run) => {
       await run('select pg_advisory_xact_lock(0)');

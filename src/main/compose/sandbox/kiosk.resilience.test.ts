@@ -19,11 +19,14 @@ const CHECKS = [
 test('finds each, and clears its fix', { tags: ['slow', 'postgres'], timeout: RUN_LIMIT_MS }, async () => {
   const kiosk = openMarket('kiosk-smoke.mjs');
   const run = () => kiosk.test('--faults', 'cut,twice,pair', '--arrival-timeout', '2s');
-  expect(checksIn(await run(), 'weak')).toEqual(CHECKS);
+  const report = await run();
+  expect(checksIn(report, 'weak')).toEqual(CHECKS);
+  expect(JSON.stringify(report.notes)).toContain('create a small limit: POST api:8000/discounts"');
   vi.stubEnv('FIXED', '1');
   const retest = await run();
   expect(checksIn(retest, 'weak')).toEqual([]);
   expect(checksIn(retest, 'fine')).toEqual(expect.arrayContaining([...CHECKS, 'POST /tips cut']));
+  expect(retest.fixed).toHaveLength(CHECKS.length);
 });
 
 test('finds a callback that overtakes its row', { tags: ['slow', 'postgres'], timeout: RUN_LIMIT_MS }, async () => {

@@ -34,16 +34,20 @@ export async function findLimits(
     .slice(0, LIMITS_MAX);
 }
 
-/** The two writes in a state in which the second is refused after the first. Null if these numbers limit nothing. */
-export async function atLastItem(
+/**
+ * Searches for a state in which the second write is refused after the first. Otherwise the numbers are `idle` if both writes fit
+ * at any value, `fixed` if the store has rejected a value, and else `refusing`.
+ */
+async function lower(
   context: Context,
   tester: Tester,
   pair: Pair,
   limit: StoredLimit,
-): Promise<Pair | null> {
+): Promise<Pair | 'idle' | 'fixed' | 'refusing'> {
   const { bench } = context;
   const lowered = Object.keys(limit.values).map((name) => columnOf(limit, name));
   const caps = capsOf(limit);
+  let obstacle: 'fixed' | 'refusing' | undefined;
   for (let cap = caps.next(); !cap.done;) {
     await restore(bench, bench.writes.stateOf(pair[0]));
     // A constraint may forbid a limit below what has been used.
@@ -53,12 +57,32 @@ export async function atLastItem(
     );
     let fitting = 0;
     if (state !== null) {
-      const [write, other] = [inState(context, pair[0], state, { lowered }), inState(context, pair[1], state)];
+      const write = inState(context, pair[0], state, { lowered, setup: 'last-item' });
+      const other = inState(context, pair[1], state);
       const { responses } = await tester.refer({ write, sent: [other, write] });
       fitting = responses.filter(({ isAcknowledged }) => isAcknowledged).length;
       if (fitting === 1) return [write, other];
     }
+    if (fitting === 0) obstacle = state === null ? 'fixed' : 'refusing';
     cap = caps.next(fitting);
   }
-  return null;
+  return obstacle ?? 'idle';
+}
+
+/**
+ * The two writes in each state in which only one of them fits, and null for a number that cannot be lowered. One number of a row,
+ * such as a coupon's largest order, may refuse both writes before another is low enough, so each is then lowered alone.
+ */
+export async function* atLastItem(
+  context: Context,
+  tester: Tester,
+  pair: Pair,
+  limit: StoredLimit,
+): AsyncGenerator<Pair | null> {
+  const [result, numbers] = [await lower(context, tester, pair, limit), Object.entries(limit.values)];
+  if (typeof result !== 'string') yield result;
+  else if (result !== 'idle' && numbers.length > 1)
+    for (const [name, value] of numbers)
+      yield* atLastItem(context, tester, pair, { ...limit, values: { [name]: value } });
+  else if (result === 'fixed') yield null;
 }

@@ -206,7 +206,7 @@ export class Procedure {
   async #checkPairs(): Promise<void> {
     const { experiments, record } = this.#context;
     const { chosen, leftOut } = pairsOf(experiments, this.#testable);
-    const gaps: Record<Gap, string[]> = { 'one-client': [], 'one-user': [], unrestored: [] };
+    const gaps: Record<Gap, string[]> = { 'one-client': [], 'one-user': [], unrestored: [], 'fixed-limit': [] };
     await this.#forEach(async (write) => {
       this.#onCheck(write, 'pair');
       await this.#races.withReads(write);

@@ -7,6 +7,7 @@ import type { NormalOutcome } from '#core/compose/resilience/experiments/normal-
 import { ITEMS_MAX, limitsOf, REPEATS_MAX } from '#core/compose/resilience/experiments/limits.ts';
 import { endsWithResponse, jobsMs } from '#core/compose/resilience/experiments/patience.ts';
 import { hasJobs } from '#core/compose/resilience/experiments/points.ts';
+import type { Setup } from '#core/compose/resilience/recording/experiment-events.ts';
 import type { ProjectRequest } from '../resilience/project-request.ts';
 import { IDLE_MS, QUIET_MS, restore, untilQuiet } from './bench.ts';
 import { ownCartsOf, siblingsOf, type FreshCopy } from './fresh-copies.ts';
@@ -144,15 +145,15 @@ async function saveReady(
 }
 
 /** Two clients that are ready to send the write in `state`. Null if one of them cannot get there. */
-async function twoClients(context: Context, write: number, start: Start): Promise<Pair | null> {
+async function twoClients(context: Context, write: number, start: Start, setup: Setup): Promise<Pair | null> {
   const { bench } = context;
   const { client, state, isLast } = start;
-  const last = isLast ? { isLast } : {};
+  const traits = { setup, ...(isLast && { isLast }) };
   const { copy, prepare } = client;
   if (copy && bench.writes.freshCopyOf(write))
-    return [derive(context, write, start.first ?? copy, state, last), derive(context, write, copy, state)];
+    return [derive(context, write, start.first ?? copy, state, traits), derive(context, write, copy, state)];
   const pairOf = (first: ProjectRequest | FreshCopy, second: Ready): Pair => [
-    derive(context, write, first, second.state, last),
+    derive(context, write, first, second.state, traits),
     derive(context, write, second.request, second.state),
   ];
   if (start.first && client.ready) return pairOf(start.first, client.ready);
@@ -240,19 +241,18 @@ async function* underLoweredLimits(
   tester: Tester,
   write: number,
   searches: Search[],
-): AsyncGenerator<Pair> {
+): AsyncGenerator<Pair | null> {
   const tried = new Set<string>();
   for (const { client, repeats } of searches.toReversed()) {
     const limits = (repeats ? await findLimits(context, write, repeats) : []).filter(
       (one) => !tried.has(JSON.stringify(one)),
     );
     const start = { client, state: context.bench.writes.stateOf(write), isLast: false };
-    const pair = limits.length > 0 && (await twoClients(context, write, start));
+    const pair = limits.length > 0 && (await twoClients(context, write, start, 'last-item'));
     if (!pair) continue;
     for (const limit of limits) {
       tried.add(JSON.stringify(limit));
-      const last = await atLastItem(context, tester, pair, limit);
-      if (last !== null) yield last;
+      yield* atLastItem(context, tester, pair, limit);
     }
   }
 }
@@ -262,16 +262,17 @@ export async function besideSibling(context: Context, write: number): Promise<nu
   const state = context.bench.writes.stateOf(write);
   for (const client of siblingClientsOf(context, write, null)) {
     await restore(context.bench, state);
-    if (await client.prepare()) return inState(context, write, await saveReady(context, write, client, state));
+    if (await client.prepare())
+      return inState(context, write, await saveReady(context, write, client, state), { setup: 'sibling' });
   }
   return null;
 }
 
 /**
- * Why a race was left out: the application refused a kind of second client, the smoke test has only one user, or the write
- * depends on files or memory.
+ * Why a race was left out: the application refused a kind of second client, the smoke test has only one user, the write
+ * depends on files or memory, or a limit in the data could not be lowered.
  */
-export type Gap = 'one-client' | 'one-user' | 'unrestored';
+export type Gap = 'one-client' | 'one-user' | 'unrestored' | 'fixed-limit';
 
 /** Races the write with each kind of second client. `race` returns false unless both are valid. */
 export async function raceClients(
@@ -291,9 +292,9 @@ export async function raceClients(
     isLast: false,
     first: own ? (cart?.copy ?? own) : writes.learned[write]?.original?.request,
   });
-  const racesAny = async (starts: Start[]): Promise<boolean> => {
+  const racesAny = async (setup: Setup, starts: Start[]): Promise<boolean> => {
     for (const start of starts) {
-      const pair = await twoClients(context, write, start);
+      const pair = await twoClients(context, write, start, setup);
       if (pair !== null && (await race(...pair))) return true;
     }
     return false;
@@ -303,9 +304,12 @@ export async function raceClients(
   // Two equal checkouts lock the same cart, and so hide that two different ones take the same invoice number.
   const others = [...(cart ? [cart] : []), ...siblingClientsOf(context, write, cart)].map(besideFirst);
   const gaps = new Set<Gap>(own ? ['unrestored'] : []);
-  for (const start of [...lastItems, ...others]) if (!(await racesAny([start]))) gaps.add('one-client');
+  for (const start of lastItems) if (!(await racesAny('last-item', [start]))) gaps.add('one-client');
+  for (const start of others) if (!(await racesAny('records', [start]))) gaps.add('one-client');
   for (const some of users)
-    if (!(await racesAny(clientsOf(some).map(besideFirst)))) gaps.add(some.length > 0 ? 'one-client' : 'one-user');
-  for await (const pair of underLoweredLimits(context, tester, write, searches)) await race(...pair);
+    if (!(await racesAny('users', clientsOf(some).map(besideFirst))))
+      gaps.add(some.length > 0 ? 'one-client' : 'one-user');
+  for await (const pair of underLoweredLimits(context, tester, write, searches))
+    if (pair === null || !(await race(...pair))) gaps.add('fixed-limit');
   return gaps;
 }

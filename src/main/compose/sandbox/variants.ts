@@ -55,7 +55,7 @@ export function onSameRecord(context: Context, write: number, other: number): nu
   if (writes.freshCopyOf(write) || !template?.carried.some(({ source }) => counterpartOf(source) !== source))
     return null;
   const captured = fillTemplate(template, (source) => counterpartOf(source).captured.response);
-  return captured && derive(context, other, requestOf(captured), writes.stateOf(write));
+  return captured && derive(context, other, requestOf(captured), writes.stateOf(write), { setup: 'same-record' });
 }
 
 /**
@@ -72,7 +72,7 @@ export function onOtherRecords(context: Context, write: number): number[] {
   return [...sources].flatMap((source) => {
     const other = earlier.findLast((step) => step.label === source.label && !sources.has(step));
     const captured = other && fillTemplate(template, (one) => (one === source ? other : one).captured.response);
-    return captured ? derive(context, write, requestOf(captured), writes.stateOf(write)) : [];
+    return captured ? derive(context, write, requestOf(captured), writes.stateOf(write), { setup: 'records' }) : [];
   });
 }
 
@@ -103,7 +103,7 @@ export function withRecordsSwapped(context: Context, write: number): number[] {
   if (!template || writes.freshCopyOf(write)) return [];
   const steps = [...template.history.keys()];
   return swappedRecords(template.noted.captured, steps.slice(0, steps.indexOf(template.noted))).map((captured) =>
-    derive(context, write, requestOf(captured), writes.stateOf(write)),
+    derive(context, write, requestOf(captured), writes.stateOf(write), { setup: 'swapped' }),
   );
 }
 
@@ -113,7 +113,7 @@ export async function withOtherTexts(context: Context, write: number): Promise<n
   const { template } = writes.learned[write] ?? {};
   if (!template || textsOf(template).length === 0 || writes.freshCopyOf(write)) return null;
   const prepared = await writes.prepare(freshCopyOf(template.history, [template], textsOf));
-  return prepared && derive(context, write, prepared.request, writes.stateOf(write));
+  return prepared && derive(context, write, prepared.request, writes.stateOf(write), { setup: 'texts' });
 }
 
 /** A smoke test changes one setting. Returns the writes that may change another field of that record instead. */
@@ -130,7 +130,7 @@ export function* withOtherFields(context: Context, write: number): Generator<num
   if (!edits && !rewritesText(context, write)) return;
   const exchanges = [...template.history.keys()].map(({ captured }) => captured);
   for (const captured of otherFields(template.noted.captured, exchanges).slice(0, FIELDS_MAX))
-    yield derive(context, write, requestOf(captured), writes.stateOf(write));
+    yield derive(context, write, requestOf(captured), writes.stateOf(write), { setup: 'fields' });
 }
 
 /** The writes that may store another value after this one. The last is the same again, which moves a counter. */

@@ -1,9 +1,16 @@
 /** What a baseline keeps of a sandbox's writes, and how a later run compares with that. Pure. */
 import { z } from 'zod';
 import { isWeaknessKind } from '../claims/claims.ts';
-import { isExcluded, isSameCause, TRIGGERS, type WriteCell, type WriteRow } from '../experiments/write-row.ts';
+import {
+  isExcluded,
+  isSameCause,
+  TRIGGERS,
+  type WriteCell,
+  type WriteRow,
+  type WriteWeakness,
+} from '../experiments/write-row.ts';
 import { message, type ResilienceMessage } from '../message.ts';
-import { WRITE_FAULTS, type WriteFault } from '../recording/experiment-events.ts';
+import { SETUPS, WRITE_FAULTS, type WriteFault } from '../recording/experiment-events.ts';
 import type { ResilienceReport } from '../result/report.ts';
 import { retestedWrites, withRetests, type EarlierWrite } from '../result/write-retest.ts';
 import type { WeaknessKind } from '../weakness-kind.ts';
@@ -14,6 +21,10 @@ const cause = z.object({
   isShared: z.literal(true).exactOptional(),
   isInJob: z.literal(true).exactOptional(),
   trigger: z.enum(TRIGGERS).exactOptional(),
+  /** Only for two different writes. */
+  requests: z.array(z.string()).exactOptional(),
+  setup: z.enum(SETUPS).exactOptional(),
+  read: z.string().exactOptional(),
 });
 /** By request: the tables that it changes, and the weak spots under each fault that had a verdict. */
 export const writeEntries = z.record(
@@ -25,13 +36,14 @@ type Difference = { edge: string; fault: WriteFault; said: ResilienceMessage };
 
 export const hasVerdict = ({ state }: WriteCell): boolean => state === 'fine' || state === 'weak';
 
+const causeOf = ({ requests, ...weakness }: WriteWeakness): z.infer<typeof cause> =>
+  cause.parse({ ...weakness, ...(requests.length > 1 && { requests: requests.toSorted() }) });
+
 export function writeEntriesOf(rows: readonly WriteRow[]): WriteEntries {
   const entryOf = ({ changes, cells }: WriteRow) => ({
     changes: changes.toSorted(),
     faults: Object.fromEntries(
-      cells
-        .filter(hasVerdict)
-        .map(({ fault, weaknesses }) => [fault, weaknesses.map((weakness) => cause.parse(weakness))]),
+      cells.filter(hasVerdict).map(({ fault, weaknesses }) => [fault, weaknesses.map(causeOf)]),
     ),
   });
   const judged = rows

@@ -74,6 +74,11 @@ export const coverageTexts: Record<ResilienceMessage['text'], Text> = {
     'pas d’essai avec d’autres textes ou enregistrements, à cause d’un état dans des fichiers ou en mémoire : {request}',
     'no se probó con otros textos o registros, por un estado en archivos o en memoria: {request}',
   ],
+  'resilience.write.fixed-limit': [
+    'a stored number that may be a limit could not be lowered, so its last item was not raced for. Let the smoke test create a small limit: {request}',
+    'un nombre enregistré, peut-être une limite, n’a pas pu être abaissé ; sa dernière unité n’a donc pas été disputée. Faites créer une petite limite par le test : {request}',
+    'no se pudo reducir un número guardado que puede ser un límite, así que no se compitió por su última unidad. Haga que la prueba cree un límite pequeño: {request}',
+  ],
   'resilience.write.late': [
     'background writes of the smoke test that were not tested, because they are timers or come too late: {names}',
     'écritures d’arrière-plan du test de fumée non testées, car elles sont périodiques ou trop tardives : {names}',

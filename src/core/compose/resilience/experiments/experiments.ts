@@ -1,6 +1,6 @@
 /** Indexes the experiments of a recording, and judges each against the plain ones from the same state. Pure. */
 import type { EventOf, RecordedEvent } from '../recording/events.ts';
-import type { Experiment, ExperimentCall, ExperimentPlan, WriteFault } from '../recording/experiment-events.ts';
+import type { Experiment, ExperimentCall, ExperimentPlan, Setup, WriteFault } from '../recording/experiment-events.ts';
 import { LogIndex } from '../logs/log-index.ts';
 import type { ResilienceMessage } from '../message.ts';
 import { failsAsRead } from './bookkeeping.ts';
@@ -18,6 +18,7 @@ import { judgeSecondDeletion } from './second-deletions.ts';
 import { judgeOvertaken, judgeReads, judgeRolledBack } from './stale-reads.ts';
 import { TRIGGERS, type Cause } from './write-row.ts';
 
+type Action = NonNullable<ExperimentPlan['action']>;
 export type Recorded = EventOf<'experiment'>;
 
 /** A table to which this many writes append is a log, a feed or a history. */
@@ -114,6 +115,10 @@ export class Experiments {
     return this.#derived.get(write)?.of ?? write;
   }
 
+  setupOf(write: number): Setup | undefined {
+    return this.#derived.get(write)?.setup;
+  }
+
   /** Whether it starts where an earlier step lets just one more client through. */
   isLast(write: number): boolean {
     return this.#derived.get(write)?.isLast === true;
@@ -200,7 +205,9 @@ export class Experiments {
   #judgeAnew(experiment: Experiment): Judgement {
     const { write, sent, action } = experiment;
     const normal = this.normalOf(write);
-    switch (action?.type) {
+    if (this.isLate(write)) return (this.isDeletion(write) ? judgeSecondDeletion : judgeLate)(normal, experiment);
+    if (action === undefined) return judgeSingle(normal, experiment);
+    switch (action.type) {
       case 'stale-edit':
       case 'follow-up': {
         const references = this.like({ write, sent }).filter(({ isInForce }) => isInForce);
@@ -228,17 +235,20 @@ export class Experiments {
           experiment,
         );
       default:
-        if (action?.hasReads) return judgeRolledBack(normal, experiment);
-        if (action?.isInRepeat && !this.hasIdentity(write)) return judgeFailedCheck(normal, experiment);
-        // Older recordings lack the flag.
-        if (action && (action.isRetried ?? (sent.length > 1 && !this.hasIdentity(write))))
-          return judgeRenewedKey(normal, experiment) ?? judgeRetry(normal, this.like({ write, sent })[0], experiment);
-        if (failsAsRead(normal, experiment, this.readInPlaceOf(write)))
-          return { kind: null, differences: [], remarks: [] };
-        if (action?.isRead) return judgeFailedRead(normal, experiment);
-        if (!this.isLate(write)) return judgeSingle(normal, experiment);
-        return (this.isDeletion(write) ? judgeSecondDeletion : judgeLate)(normal, experiment);
+        return this.#judgeInterrupted(normal, experiment, action);
     }
+  }
+
+  #judgeInterrupted(normal: NormalOutcome, experiment: Experiment, action: Action): Judgement {
+    const { write, sent } = experiment;
+    const isRepeat = sent.length > 1 && !this.hasIdentity(write);
+    if (action.hasReads) return judgeRolledBack(normal, experiment);
+    if (action.isInRepeat && isRepeat) return judgeFailedCheck(normal, experiment);
+    // Older recordings lack the flag.
+    if (action.isRetried ?? isRepeat)
+      return judgeRenewedKey(normal, experiment) ?? judgeRetry(normal, this.like({ write, sent })[0], experiment);
+    if (failsAsRead(normal, experiment, this.readInPlaceOf(write))) return { kind: null, differences: [], remarks: [] };
+    return (action.isRead ? judgeFailedRead : judgeSingle)(normal, experiment);
   }
 
   /** Empty if the outcome is right, or the fault was not in force. */

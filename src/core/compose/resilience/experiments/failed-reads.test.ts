@@ -101,11 +101,12 @@ test('a read that the request has retried is cut for good', () => {
 });
 
 test.each([
-  ['first', {}, 'unclear'],
-  ['second', { isInRepeat: true as const }, 'fine'],
-])('a check in which the %s delivery does not make a chosen read again', (_, flags, state) => {
+  ['first delivery', {}, true, 'unclear'],
+  ['second delivery', { isInRepeat: true as const }, true, 'fine'],
+  ['refused repeat', { isInRepeat: true as const }, false, 'unclear'],
+])('a check in which the %s does not make a chosen read again', (_, flags, hasIdentity, state) => {
   const [lookup, insert] = [call('SELECT customers'), call('INSERT orders')];
-  const notes = learned([lookup, insert], NORMAL);
+  const notes = learned([lookup, insert], NORMAL, hasIdentity);
   notes.run({ write: 0, sent: [0], action: at('cut-before', insert) }, { rows: [], statuses: [500] });
   notes.run({ write: 0, sent: [0], action: { ...cutOf(lookup), ...flags } }, { rows: NORMAL, isInForce: false });
   notes.record({ type: 'write-tested', atMs: 0, write: 0, fault: 'cut' });

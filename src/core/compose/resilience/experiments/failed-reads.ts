@@ -22,13 +22,12 @@ function outsideTransactions(calls: readonly UsualCall[]): UsualCall[] {
 }
 
 /**
- * The reads on which a later write most likely depends, of the request and of its jobs: those of another service, then those
- * of what it changes, then those that come just before a write. `background` has the key of each poll.
+ * The reads on which a later write may depend, the likeliest first: those of another service, then those of what it changes,
+ * then those that come just before a write.
  */
-function decisiveReadsOf(normal: NormalOutcome, background: ReadonlySet<string>): UsualCall[] {
+export function decisiveReadsOf(normal: NormalOutcome): UsualCall[] {
   const { calls, effect, repeats, setting } = normal;
   const isUsual = (read: UsualCall): boolean =>
-    !background.has(callKey(read)) &&
     repeats.slice(0, 2).every((repeat) => repeat.calls.some((call) => callKey(call) === callKey(read)));
   const rankOf = (read: UsualCall): number => {
     if (!setting.stores.includes(read.to)) return 0;
@@ -36,7 +35,7 @@ function decisiveReadsOf(normal: NormalOutcome, background: ReadonlySet<string>)
     if (effect.some(({ store, table }) => store === read.to && (isKey || table === tableOf(read)))) return 1;
     return isKey ? 3 : 2;
   };
-  const reads = outsideTransactions(calls)
+  return outsideTransactions(calls)
     .filter((call) => call.role === 'read' && call.nth === 0 && isUsual(call))
     .map((read) => ({
       read,
@@ -45,16 +44,20 @@ function decisiveReadsOf(normal: NormalOutcome, background: ReadonlySet<string>)
     .filter(({ distance }) => distance > 0)
     .toSorted((a, b) => rankOf(a.read) - rankOf(b.read) || a.distance - b.distance)
     .map(({ read }) => read);
-  return [...Map.groupBy(reads, ({ isJob }) => isJob).values()].flatMap((same) => same.slice(0, READS_MAX));
 }
 
-/** `isDeliveredAgain`: the check for a duplicate finds nothing in the first delivery anyway, so the second one's reads fail too. */
+/**
+ * `background` has the key of each poll. `isDeliveredAgain`: the check for a duplicate finds nothing in the first delivery anyway,
+ * so the second one's reads fail too.
+ */
 export function readCutsOf(
   normal: NormalOutcome,
   background: ReadonlySet<string>,
   isDeliveredAgain: boolean,
 ): Action[] {
-  return decisiveReadsOf(normal, background).flatMap((read) => {
+  const reads = decisiveReadsOf(normal).filter((read) => !background.has(callKey(read)));
+  const chosen = [...Map.groupBy(reads, ({ isJob }) => isJob).values()].flatMap((same) => same.slice(0, READS_MAX));
+  return chosen.flatMap((read) => {
     const action: Action = { ...at(normal, 'cut-before', read), isRead: true };
     const nth = normal.calls.filter((call) => callKey(call) === callKey(read)).length;
     const mayCheck = isDeliveredAgain && !read.isJob && normal.setting.stores.includes(read.to);

@@ -1,11 +1,12 @@
 /** What the experiments have shown beside their verdicts, for the report's notes. Pure. */
 import { edgeText } from '../edge.ts';
+import { requestsOf } from './conditions.ts';
 import { differencesOf } from './differences.ts';
 import type { Experiments } from './experiments.ts';
 import { isOtherState } from './judge.ts';
 import { RESPONSE_TIMEOUT_MS } from './patience.ts';
 import { isRace } from './points.ts';
-import { distinct, isServerError, requestsOf, serverErrorsIn } from './write-results.ts';
+import { distinct, isServerError, serverErrorsIn } from './write-results.ts';
 
 /** The requests that failed cleanly in a race, with a server error that they did not get in turn. */
 export const failingInRaces = (experiments: Experiments): string[] =>

@@ -2,6 +2,7 @@
 import type { Text } from '../../../shared/texts.ts';
 import type { ResilienceMessage } from '../message.ts';
 import { coverageTexts } from './coverage-texts.ts';
+import { setupTexts } from './setup-texts.ts';
 
 type Texts = Record<ResilienceMessage['text'], Text>;
 
@@ -237,6 +238,11 @@ const cells: Texts = {
     '{names} de plus n’ont pas pu être menées',
     '{names} más no se pudieron realizar',
   ],
+  'resilience.write.uncut': [
+    'reads that were not cut: {names}',
+    'lectures non coupées : {names}',
+    'lecturas que no se cortaron: {names}',
+  ],
   'resilience.write.remarks': [
     'differences that are not counted: {names}',
     'différences non comptées : {names}',
@@ -262,6 +268,11 @@ const cells: Texts = {
     '{names} n’est plus comparé',
     '{names} ya no se compara',
   ],
+  'resilience.write.unconfirmed.race': [
+    'the race that showed it could not be set up again: {names}',
+    'la concurrence qui l’avait révélé n’a pas pu être reproduite : {names}',
+    'no se pudo preparar de nuevo la carrera que lo mostró: {names}',
+  ],
   'resilience.write.gone': [
     'this run did not see that write',
     'ce test n’a pas vu cette écriture',
@@ -269,4 +280,4 @@ const cells: Texts = {
   ],
 };
 
-export const experimentTexts: Texts = { ...findings, ...cells, ...coverageTexts };
+export const experimentTexts: Texts = { ...findings, ...cells, ...setupTexts, ...coverageTexts };

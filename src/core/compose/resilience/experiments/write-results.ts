@@ -3,6 +3,7 @@ import { edgeText, serviceSubject } from '../edge.ts';
 import { logLineOf, type Logged } from '../logs/log-index.ts';
 import { formatRoundedMs, message, type ResilienceMessage } from '../message.ts';
 import type { Experiment, ExperimentPlan, Point, WriteFault } from '../recording/experiment-events.ts';
+import { conditionsOf, coverageOf, requestsOf } from './conditions.ts';
 import { columnOf, type Difference } from './differences.ts';
 import { placeOf } from './encode.ts';
 import { planKey, type Experiments, type Recorded } from './experiments.ts';
@@ -130,18 +131,21 @@ function earlierWeaknessesIn(experiments: Experiments, check: Check): WriteWeakn
 }
 
 /** A second delivery may rightly stop before a read, because it has been recognized. */
-const isMissedRead = ({ action }: Experiment): boolean => action?.isRead === true && !action.isInRepeat;
+const isMissedRead = (experiments: Experiments, { write, action }: Experiment): boolean =>
+  action?.isRead === true && !(action.isInRepeat && experiments.hasIdentity(write));
 
 function cellOf(experiments: Experiments, check: Check): WriteCell | null {
   const { write, fault, own } = check;
   const earlier = earlierWeaknessesIn(experiments, check);
   const found = weaknessesIn(experiments, check).filter((one) => !earlier.some((other) => isSameSighting(one, other)));
   const weaknesses = [...earlier, ...found];
+  const coverage = coverageOf(experiments, write, own);
   const cell = (state: WriteCell['state'], ...said: ResilienceMessage[]): WriteCell => ({
     fault,
     state,
     said,
     weaknesses,
+    ...coverage,
   });
   if (weaknesses.length > 0) return cell('weak');
   if (!experiments.isTested(write, fault)) return null;
@@ -160,7 +164,10 @@ function cellOf(experiments: Experiments, check: Check): WriteCell | null {
     return cell('unclear', message(`resilience.write.unmet.${fault === 'pair' ? 'twice' : fault}`));
   // A hold is also unmet if the service makes the second request wait, which is a correct design.
   const missed = unmet.flatMap((one) =>
-    one.action && !isRace(one) && one.action.type !== 'write-during' && (isMissedRead(one) || meetsOutcome(normal, one))
+    one.action &&
+    !isRace(one) &&
+    one.action.type !== 'write-during' &&
+    (isMissedRead(experiments, one) || meetsOutcome(normal, one))
       ? commandOf(one.action.point)
       : [],
   );
@@ -168,6 +175,7 @@ function cellOf(experiments: Experiments, check: Check): WriteCell | null {
   const remarks = own.flatMap((one) => (one.isInForce ? experiments.judge(one).remarks : []));
   const details = {
     unmet: String(unmet.length || ''),
+    uncut: listOf(coverage.uncut ?? []),
     remarks: listOf(remarks.map((one) => (one.column === undefined ? placeOf(one) : columnOf(one, one.column)))),
     unsteady: listOf([...normal.unsteady]),
     errors: listOf(own.flatMap((one) => (isRace(one) ? serverErrorsIn(one) : []))),
@@ -180,9 +188,6 @@ function cellOf(experiments: Experiments, check: Check): WriteCell | null {
     ),
   );
 }
-
-export const requestsOf = (experiments: Experiments, { sent }: Experiment): string[] =>
-  distinct(sent.map((write) => experiments.setting.writes[experiments.parentOf(write)]?.request ?? ''));
 
 const commandOf = ({ command, to }: Point): string => command ?? `a call to ${to}`;
 
@@ -258,7 +263,7 @@ function weaknessOf(experiments: Experiments, experiment: Recorded, cause: Cause
     .filter((line) => line.pattern.level !== 'info' && isOwn(line));
   return {
     ...cause,
-    requests,
+    ...conditionsOf(experiments, experiment),
     ...(loser && { loser }),
     said,
     when: whenOf(experiments, experiment),

@@ -2,7 +2,7 @@
 import type { ServiceEdge } from '../edge.ts';
 import type { LogLine } from '../logs/circumstances.ts';
 import type { ResilienceMessage } from '../message.ts';
-import type { WriteFault } from '../recording/experiment-events.ts';
+import type { Setup, WriteFault } from '../recording/experiment-events.ts';
 import type { WeaknessKind } from '../weakness-kind.ts';
 import type { Difference } from './differences.ts';
 
@@ -35,23 +35,33 @@ export type Cause = {
   trigger?: (typeof TRIGGERS)[number];
 };
 
-export type WriteWeakness = Cause & {
+export type Conditions = {
   /** The write, and for `pair` the one that ran meanwhile. */
   requests: string[];
-  /** The request that lost a race, failed, and kept some of its changes all the same. */
-  loser?: string;
-  said: ResilienceMessage;
-  when: ResilienceMessage;
-  remedy: ResilienceMessage;
-  /** The connection of the call that met the fault. */
-  edge: ServiceEdge;
-  differences: Difference[];
-  /** When the run began. The texts of the differences' values are known under it. */
-  runMs: number;
-  log: LogLine[];
+  setup?: Setup;
+  /** The read that was cut. */
+  read?: string;
 };
 
-export type WriteCell = {
+/** The races that a check has run, and the reads that it had no room for. */
+export type Coverage = { races?: Conditions[]; uncut?: string[] };
+
+export type WriteWeakness = Cause &
+  Conditions & {
+    /** The request that lost a race, failed, and kept some of its changes all the same. */
+    loser?: string;
+    said: ResilienceMessage;
+    when: ResilienceMessage;
+    remedy: ResilienceMessage;
+    /** The connection of the call that met the fault. */
+    edge: ServiceEdge;
+    differences: Difference[];
+    /** When the run began. The texts of the differences' values are known under it. */
+    runMs: number;
+    log: LogLine[];
+  };
+
+export type WriteCell = Coverage & {
   fault: WriteFault;
   /** `none`: the write has no call at which the fault could do harm. */
   state: 'fine' | 'weak' | 'unclear' | 'none';

@@ -5,7 +5,7 @@
 import { z } from 'zod';
 import type { TapOutcome, TapProtocol } from '#protocol/tap.ts';
 import type { ResilienceMessage } from '../message.ts';
-import { experimentFields, sandboxFields, WRITE_FAULTS, type WriteFault } from './experiment-events.ts';
+import { experimentFields, sandboxFields, SETUPS, WRITE_FAULTS, type WriteFault } from './experiment-events.ts';
 import { loggedFields } from './log-events.ts';
 import { roundFields } from './round-events.ts';
 import { rowStateFields } from './row-states.ts';
@@ -211,6 +211,7 @@ export const recordedEvent = z.discriminatedUnion('type', [
   event('write-derived', {
     write: z.number(),
     of: z.number(),
+    setup: z.enum(SETUPS).exactOptional(),
     isLast: z.literal(true).exactOptional(),
     isLate: z.literal(true).exactOptional(),
     /** The columns that Orrery has lowered in its state. */

@@ -9,6 +9,19 @@ import type { GatedCall } from '#protocol/call-gate.ts';
 export const WRITE_FAULTS = ['cut', 'twice', 'kill', 'pair'] as const;
 export type WriteFault = (typeof WRITE_FAULTS)[number];
 
+/** How the two requests of a race differ from those of the smoke test. */
+export const SETUPS = [
+  'last-item',
+  'users',
+  'records',
+  'same-record',
+  'swapped',
+  'texts',
+  'fields',
+  'sibling',
+] as const;
+export type Setup = (typeof SETUPS)[number];
+
 const [text, number, flag] = [z.string(), z.number(), z.literal(true).exactOptional()];
 
 const cell = z.object({

@@ -1,12 +1,38 @@
 /** Compares a sandbox's writes with those of an earlier run: which weak spots are fixed. Pure. */
 import { serviceSubject } from '../edge.ts';
-import { isSameCause, type Cause, type WriteCell, type WriteRow } from '../experiments/write-row.ts';
+import {
+  isExcluded,
+  isSameCause,
+  type Cause,
+  type Conditions,
+  type WriteCell,
+  type WriteRow,
+} from '../experiments/write-row.ts';
 import { message, type ResilienceMessage } from '../message.ts';
 import type { Fix, Unconfirmed } from './fix.ts';
 import type { ResilienceReport } from './report.ts';
 
+type Earlier = Cause & Partial<Conditions>;
 /** What a retest needs to know of an earlier run, or of a baseline. */
-export type EarlierWrite = { request: string; cells: { fault: WriteCell['fault']; weaknesses: readonly Cause[] }[] };
+export type EarlierWrite = { request: string; cells: { fault: WriteCell['fault']; weaknesses: readonly Earlier[] }[] };
+
+/** A run that `--write` has narrowed says nothing about a race with one of the other writes. */
+const lacksPartner = (rows: readonly WriteRow[], { requests = [] }: Earlier): boolean =>
+  rows.some((row) => isExcluded(row) && requests.includes(row.request));
+
+/** Null if the check has had the conditions under which the weak spot showed. */
+function missingConditionOf(
+  request: string,
+  { races = [], uncut = [] }: WriteCell,
+  earlier: Earlier,
+): ResilienceMessage | null {
+  const { requests = [request], setup, read } = earlier;
+  if (read !== undefined && uncut.includes(read)) return message('resilience.write.uncut', { names: read });
+  const isSame = (race: Conditions): boolean =>
+    String(race.requests.toSorted()) === String(requests.toSorted()) && race.setup === (setup ?? race.setup);
+  if ((requests.length === 1 && !setup) || races.some(isSame)) return null;
+  return message('resilience.write.unconfirmed.race', { names: requests.join(', ') });
+}
 
 /** Null if the cell shows the fix. A fix that drops a table from the outcome looks like a write that always loses it. */
 function whyNotFixed(
@@ -29,11 +55,13 @@ export const withRetests = (earlier: readonly EarlierWrite[], rows: readonly Wri
     const cells = row.cells.map((cell) => {
       const retested = before
         .flatMap(({ fault, weaknesses }) => (fault === cell.fault ? weaknesses : []))
-        .filter((cause) => !shown.some((one) => isSameCause(cause, one, true)))
+        .filter((cause) => !lacksPartner(rows, cause) && !shown.some((one) => isSameCause(cause, one, true)))
         .map((cause) => {
           const { kind, places } = cause;
           const reason =
-            cell.state === 'weak' ? message('resilience.unconfirmed.hidden') : whyNotFixed(row, cell, cause);
+            cell.state === 'weak'
+              ? message('resilience.unconfirmed.hidden')
+              : (whyNotFixed(row, cell, cause) ?? missingConditionOf(row.request, cell, cause));
           return { kind, places, ...(reason && { reason }) };
         });
       return retested.length === 0 ? cell : { ...cell, retested };
@@ -51,9 +79,11 @@ export const knownWrites = (report: ResilienceReport | null): WriteRow[] => [
 export const stillOpen = (earlier: readonly WriteRow[], rows: readonly WriteRow[]): WriteRow[] =>
   earlier.flatMap((row) => {
     const now = rows.find(({ request }) => request === row.request);
-    const cells = row.cells.filter(({ fault, state }) => {
-      const cell = now?.cells.find((one) => one.fault === fault);
-      return state === 'weak' && (cell === undefined || cell.retested?.some(({ reason }) => reason));
+    const cells = row.cells.flatMap((before) => {
+      const cell = now?.cells.find(({ fault }) => fault === before.fault);
+      const isOpen = cell === undefined || cell.retested?.some(({ reason }) => reason);
+      const weaknesses = before.weaknesses.filter((one) => isOpen || lacksPartner(rows, one));
+      return weaknesses.length === 0 ? [] : { ...before, weaknesses };
     });
     return cells.length === 0 ? [] : { ...row, cells };
   });

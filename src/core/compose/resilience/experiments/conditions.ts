@@ -1,0 +1,29 @@
+/** What an experiment needed beyond its write and its fault. A retest shows a fix only if it has had the same. Pure. */
+import type { Experiment, Setup } from '../recording/experiment-events.ts';
+import type { Experiments } from './experiments.ts';
+import { decisiveReadsOf } from './failed-reads.ts';
+import { isRace } from './points.ts';
+import type { Conditions, Coverage } from './write-row.ts';
+
+export const requestsOf = (experiments: Experiments, { sent }: Experiment): string[] => [
+  ...new Set(sent.map((write) => experiments.setting.writes[experiments.parentOf(write)]?.request ?? '')),
+];
+
+const setupOf = (experiments: Experiments, experiment: Experiment): Setup | undefined =>
+  isRace(experiment) ? experiment.sent.flatMap((write) => experiments.setupOf(write) ?? [])[0] : undefined;
+
+export function conditionsOf(experiments: Experiments, experiment: Experiment): Conditions {
+  const setup = setupOf(experiments, experiment);
+  const read = experiment.action?.isRead && experiment.action.point.command;
+  return { requests: requestsOf(experiments, experiment), ...(setup && { setup }), ...(read && { read }) };
+}
+
+/** `own` are the experiments of one check. A race counts even if its hold was unmet, because a correct service may make the second request wait. */
+export function coverageOf(experiments: Experiments, write: number, own: readonly Experiment[]): Coverage {
+  const raced = own.filter(isRace).map((one) => conditionsOf(experiments, one));
+  const races = [...new Map(raced.map((one) => [String([one.requests.toSorted(), one.setup]), one])).values()];
+  const cut = own.flatMap((one) => (one.isInForce && conditionsOf(experiments, one).read) || []);
+  const reads = cut.length > 0 ? decisiveReadsOf(experiments.normalOf(write)) : [];
+  const uncut = [...new Set(reads.flatMap(({ command }) => command ?? []))].filter((read) => !cut.includes(read));
+  return { ...(races.length > 0 && { races }), ...(uncut.length > 0 && { uncut }) };
+}

@@ -1,0 +1,74 @@
+import { expect, test } from 'vitest';
+import { compareWrites, writeEntriesOf } from '../baseline/write-entries.ts';
+import { at, call, Notes, updated } from '../experiments/experiments.testing.ts';
+import { writeRowsOf } from '../experiments/write-results.ts';
+import type { WriteRow } from '../experiments/write-row.ts';
+import { message } from '../message.ts';
+import type { Setup } from '../recording/experiment-events.ts';
+import type { ResilienceReport } from './report.ts';
+import { writeFindingsOf } from './write-findings.ts';
+import { retestedWrites, stillOpen, withRetests } from './write-retest.ts';
+
+const [price, stock, update] = [call('SELECT prices'), call('SELECT stock'), call('UPDATE stock')];
+const taking = (count: number) => ({
+  rows: [updated('stock', { id: 1, count: 9 }, { count: 9 - count })],
+  calls: [price, stock, update],
+});
+const shop = () =>
+  new Notes(['POST /buy', 'POST /reserve'].map((request) => ({ request, appended: [] })))
+    .learn(0, taking(1))
+    .learn(1, taking(1));
+
+type Second = Setup | 'reserve';
+
+/** Races `POST /buy` with each second request. Those in `losing` lose an update. */
+function raced(seconds: Second[], { losing = [] as Second[], isNarrowed = false } = {}): WriteRow[] {
+  const notes = shop();
+  const reason = message('resilience.write.untested.excluded');
+  if (isNarrowed) notes.record({ type: 'write-untested', atMs: 0, write: 1, reason });
+  for (const [index, setup] of seconds.entries()) {
+    const other = setup === 'reserve' ? 1 : 2 + index;
+    if (setup !== 'reserve') notes.record({ type: 'write-derived', atMs: 0, write: other, of: 0, setup });
+    const plan = { write: 0, sent: [0, other] };
+    notes.run(plan, taking(2));
+    for (const _ of [1, 2]) notes.run({ ...plan, action: at('hold', update) }, taking(losing.includes(setup) ? 1 : 2));
+  }
+  notes.learn(0, taking(1)).record({ type: 'write-tested', atMs: 0, write: 0, fault: 'pair' });
+  return writeRowsOf(notes.experiments, 0).map((row, write) => (write === 0 ? row : { ...row, cells: [] }));
+}
+
+function cut(read: typeof price, taken: number): WriteRow[] {
+  const notes = shop();
+  const calls = [price, stock, update].map((one) => (one === read ? { ...one, isUnserved: true as const } : one));
+  for (const _ of [1, 2])
+    notes.run(
+      { write: 0, sent: [0], action: { ...at('cut-before', read), isRead: true } },
+      { ...taking(taken), calls },
+    );
+  notes.learn(0, taking(1)).record({ type: 'write-tested', atMs: 0, write: 0, fault: 'cut' });
+  return writeRowsOf(notes.experiments, 0);
+}
+
+const losing = (...seconds: Second[]) => raced(seconds, { losing: seconds });
+const narrowed = raced(['users'], { isNarrowed: true });
+
+test.each([
+  ['the same setup', losing('users'), raced(['texts', 'users']), [1, 0, 0]],
+  ['only another setup', losing('users'), raced(['texts']), [0, 1, 1]],
+  ['the same pair', losing('reserve'), raced(['reserve']), [1, 0, 0]],
+  ['a pair that is left out', losing('reserve'), raced(['users']), [0, 1, 1]],
+  ['only one write of the pair', losing('reserve'), narrowed, [0, 0, 1]],
+  ['one of two races of a write', losing('reserve', 'users'), narrowed, [1, 0, 1]],
+  ['a cut of the same read', cut(price, 9), cut(price, 1), [1, 0, 0]],
+  ['only a cut of another read', cut(price, 9), cut(stock, 1), [0, 1, 1]],
+])('fixed, unconfirmed and open weak spots after a retest with %s', (_, before, writes, counts) => {
+  const rows = withRetests(before, writes);
+  const { fixed, unconfirmed } = retestedWrites(rows);
+  const open = stillOpen(before, rows).flatMap(({ cells }) => cells.flatMap(({ weaknesses }) => weaknesses));
+  expect([fixed.length, unconfirmed.length, open.length]).toEqual(counts);
+  expect(compareWrites(writeEntriesOf(before), { writes } as ResilienceReport)).toMatchObject({ fixed, unconfirmed });
+});
+
+test('a finding says how its two requests differ', () => {
+  expect(writeFindingsOf(losing('fields'))[0]?.seen).toContainEqual(message('resilience.write.setup.fields'));
+});
