@@ -16,9 +16,9 @@ const TOKEN_NAME =
   /[cx]srf|nonce|token|challenge|session|form_?(?:key|build)|viewstate|idempoten|version$|^_?rev$|etag|if-match/i;
 const ID_NAME = /(?:id|number|slug|key|code|ref|reference|handle|pk|name|^body)\]?$/i;
 const UNRELATED_HEADER = /^(?:cookie|host|origin|referer|user-agent|if-none-match|content-.*|accept.*)$/i;
-const QUERY_PAIR = /[?&]([^&=]+)=([^&]*)/g;
+export const QUERY_PAIR = /[?&]([^&=]+)=([^&]*)/g;
 /** Rails names the format after the id, as in `/issues/7.json`. */
-const SEGMENT = /(?<=([^/]*))\/(\d+(?=\.[a-z]+$)|[^/]+)/g;
+export const SEGMENT = /(?<=([^/]*))\/(\d+(?=\.[a-z]+$)|[^/]+)/g;
 export const NUMBER_FIELD = /\b(\w+)"?\s*:\s*(\d+)(?=\s*[,})])/g;
 
 const inUrl = (value: string): string => encodeURIComponent(value.toWellFormed());

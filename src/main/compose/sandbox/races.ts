@@ -1,5 +1,5 @@
 /** Sends a write beside a second request: an equal one, a variant, a read, or another write. */
-import { differencesOf } from '#core/compose/resilience/experiments/differences.ts';
+import { differencesOf, type Difference } from '#core/compose/resilience/experiments/differences.ts';
 import { sharedRowsOf } from '#core/compose/resilience/experiments/encode.ts';
 import { followUpHoldsOf, staleEditsOf } from '#core/compose/resilience/experiments/follow-ups.ts';
 import {
@@ -18,6 +18,7 @@ import {
   asFollowUp,
   onOtherRecords,
   rewritesText,
+  withOtherChoices,
   withOtherFields,
   withOtherTexts,
   withOtherValues,
@@ -111,15 +112,22 @@ export class Races {
     for (const variant of [...variants, reworded])
       if (variant !== null && !(await this.run(write, variant))) gaps.add('one-client');
     await this.#raceOtherField(write);
+    for (const other of withOtherChoices(this.#context, write))
+      if ((await this.#departuresOf(write, other)).length > 0) await this.run(write, other);
     return gaps;
+  }
+
+  /** Empty if the application ignores what tells the variant from the write. */
+  async #departuresOf(write: number, variant: number): Promise<Difference[]> {
+    const normal = this.#context.experiments.normalOf(write);
+    const { changes } = await this.#tester.referOnce({ write, sent: [variant] });
+    return differencesOf(normal.effect, normal.compared(changes));
   }
 
   /** Takes the first field that the application accepts, and does not ignore. */
   async #raceOtherField(write: number): Promise<void> {
-    const normal = this.#context.experiments.normalOf(write);
     for (const other of withOtherFields(this.#context, write)) {
-      const { changes } = await this.#tester.referOnce({ write, sent: [other] });
-      const edits = differencesOf(normal.effect, normal.compared(changes)).some(
+      const edits = (await this.#departuresOf(write, other)).some(
         ({ op, type }) => op === 'update' && type !== 'missing',
       );
       if (edits && (await this.run(write, other))) return;

@@ -3,11 +3,12 @@ import { lettersOf } from '#core/compose/resilience/experiments/encode.ts';
 import type { EventOf } from '#core/compose/resilience/recording/events.ts';
 import { fillTemplate } from '#core/compose/workload/carried-values.ts';
 import type { Noted } from '#core/compose/workload/learned-requests.ts';
+import { otherChoices } from '#core/compose/workload/other-choices.ts';
 import { otherFields } from '#core/compose/workload/other-fields.ts';
 import { otherNumbers } from '#core/compose/workload/other-numbers.ts';
 import { swappedRecords } from '#core/compose/workload/swapped-records.ts';
 import type { ProjectRequest } from '../resilience/project-request.ts';
-import { freshCopyOf, textsOf, type FreshCopy } from './fresh-copies.ts';
+import { freshCopyOf, textsOf, type FreshCopy, type History } from './fresh-copies.ts';
 import { requestOf } from './learned-writes.ts';
 import type { Context } from './tester.ts';
 import type { FollowUp } from './writes.ts';
@@ -17,6 +18,12 @@ type Traits = Omit<EventOf<'write-derived'>, 'type' | 'atMs' | 'write' | 'of'>;
 
 const NUMBERS_MAX = 3;
 const FIELDS_MAX = 4;
+const CHOICES_MAX = 4;
+
+function stepsBefore({ history, noted }: { history: History; noted: Noted }): Noted[] {
+  const steps = [...history.keys()];
+  return steps.slice(0, steps.indexOf(noted));
+}
 
 /** Adds a write that is judged as `parent` is. Returns its number. */
 export function derive(
@@ -66,14 +73,25 @@ export function onOtherRecords(context: Context, write: number): number[] {
   const { writes } = context.bench;
   const { template } = writes.learned[write] ?? {};
   if (!template || writes.freshCopyOf(write)) return [];
-  const steps = [...template.history.keys()];
-  const earlier = steps.slice(0, steps.indexOf(template.noted));
+  const earlier = stepsBefore(template);
   const sources = new Set(template.carried.map(({ source }) => source));
   return [...sources].flatMap((source) => {
     const other = earlier.findLast((step) => step.label === source.label && !sources.has(step));
     const captured = other && fillTemplate(template, (one) => (one === source ? other : one).captured.response);
     return captured ? derive(context, write, requestOf(captured), writes.stateOf(write), { setup: 'records' }) : [];
   });
+}
+
+/** A smoke test edits the first line of an order. Returns the writes that may edit another. */
+export function* withOtherChoices(context: Context, write: number): Generator<number> {
+  const { writes } = context.bench;
+  const { template, hasIdentity } = writes.learned[write] ?? {};
+  if (!template || hasIdentity || writes.freshCopyOf(write)) return;
+  const earlier = stepsBefore(template).map(({ captured }) => captured);
+  for (const chosen of otherChoices(template.captured, earlier).slice(0, CHOICES_MAX)) {
+    const captured = fillTemplate({ ...template, captured: chosen }, (source) => source.captured.response);
+    if (captured) yield derive(context, write, requestOf(captured), writes.stateOf(write), { setup: 'records' });
+  }
 }
 
 /** Returns `later` for the record that `write` creates in each experiment; null unless the smoke test sends it to such a record. */
@@ -101,8 +119,7 @@ export function withRecordsSwapped(context: Context, write: number): number[] {
   const { writes } = context.bench;
   const { template } = writes.learned[write] ?? {};
   if (!template || writes.freshCopyOf(write)) return [];
-  const steps = [...template.history.keys()];
-  return swappedRecords(template.noted.captured, steps.slice(0, steps.indexOf(template.noted))).map((captured) =>
+  return swappedRecords(template.noted.captured, stepsBefore(template)).map((captured) =>
     derive(context, write, requestOf(captured), writes.stateOf(write), { setup: 'swapped' }),
   );
 }
