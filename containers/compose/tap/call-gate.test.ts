@@ -307,3 +307,12 @@ test('the commands of a MongoDB transaction share a session, and a lookup names 
   ]);
   expect(lookup?.joins).toEqual(['repairs']);
 });
+
+test('after an error status in its place, the container gets nothing of the request', () => {
+  const { events, settled, send, decide } = connect([]);
+  const sent = [send('caller', 'POST /charges HTTP/1.1\r\nContent-Length: 4\r\n\r\n'), send('caller', 'ab')];
+  decide('unavailable');
+  sent.push(send('callee', 'HTTP/1.1 503 \r\n\r\n'), send('caller', 'cd'), send('caller', ''));
+  expect(sent.map((id) => settled.get(id))).toEqual(['unavailable', 'acknowledge', 'pass', 'acknowledge', 'drop']);
+  expect(events.map(({ type }) => type)).toEqual(['call', 'ended']);
+});

@@ -15,8 +15,11 @@ import { hashOf, readsToo, writeOf } from './writes.ts';
 
 /** A packet in the kernel's queue, with a copy of its bytes. */
 export type Queued = Pick<HeldPacket, 'id' | 'isOutgoing' | 'bytes'>;
-/** `refuse` resets the packet's sender. `cut` also resets its receiver, and `close` ends the receiver's stream. */
-export type GateAction = 'pass' | 'refuse' | 'cut' | 'close';
+/**
+ * `refuse` resets the packet's sender. `cut` also resets its receiver, and `close` ends the receiver's stream. `unavailable` resets only
+ * the receiver, and responds in its place. `acknowledge` drops the packet, but tells its sender that it has arrived.
+ */
+export type GateAction = 'pass' | 'refuse' | 'cut' | 'close' | 'unavailable' | 'acknowledge' | 'drop';
 export type GatePorts = {
   /** `mayWait`: no caller is held until the event arrives. */
   emit(event: GateEvent, mayWait: boolean): void;
@@ -36,6 +39,8 @@ type Connection = {
   /** What the container has sent since the verdict `hold-after`. */
   heldResponse?: Queued[] | undefined;
   cutsResponse: boolean;
+  /** Set once the gate has responded in the container's place. */
+  isTakenOver?: true;
   /** Whether it has had a response, or is older than the gate. */
   isReused: boolean;
   /** Where the latest prefix of the held request ends. */
@@ -65,6 +70,12 @@ function extend({ request }: Connection, { bytes, payloadStart, payloadEnd, payl
   request.next = (sequence + payloadBytes) >>> 0;
 }
 
+/** The container's kernel would reset a caller that is still sending its body, or has not read the response yet. */
+function afterTakeover({ isOutgoing, flags, payloadBytes }: Packet): GateAction {
+  if (isOutgoing || (flags & (FIN | RST)) !== 0) return 'pass';
+  return payloadBytes > 0 ? 'acknowledge' : 'drop';
+}
+
 export class CallGate {
   /** The name of the reads that wait for a verdict, as writes do. */
   heldRead: string | null = null;
@@ -91,6 +102,7 @@ export class CallGate {
     if (!packet.read(bytes, 0, bytes.length, isOutgoing, false) || packet.transport !== TCP)
       return this.#ports.settle(queued, 'pass');
     const connection = this.#connectionOf(packet);
+    if (connection.isTakenOver) return this.#ports.settle(queued, afterTakeover(packet));
     const closes = (packet.flags & (FIN | RST)) !== 0;
     const hasContent = packet.payloadBytes > 0 || closes;
     if (!isOutgoing && connection.prefixEnd === (packet.sequence + packet.payloadBytes) >>> 0 && !closes)
@@ -114,14 +126,16 @@ export class CallGate {
       this.#delivered.set(id, connection);
     }
     connection.cutsResponse ||= verdict === 'cut-after';
-    if (verdict === 'cut-before') connection.tracker.state = 'unserved';
+    const action = verdict === 'cut-before' ? 'cut' : verdict === 'unavailable' ? verdict : 'pass';
+    if (action === 'cut') connection.tracker.state = 'unserved';
+    if (action === 'unavailable') connection.isTakenOver = true;
     // The kernel then delivers the header and its body together, as it would have without the gate. A server that responds
     // to the header alone, and closes with the body unread, would reset its own response.
-    if (verdict !== 'cut-before' && connection.request?.id === id)
+    if (action === 'pass' && connection.request?.id === id)
       while (later[0] && this.#continues(connection, later[0])) this.add(later.shift() as Queued);
-    this.#ports.settle(first, verdict === 'cut-before' ? 'cut' : 'pass', connection.prefixEnd);
+    this.#ports.settle(first, action, connection.prefixEnd);
     connection.prefixEnd = undefined;
-    if (verdict === 'cut-before') this.#endCalls(connection);
+    if (action !== 'pass') this.#endCalls(connection);
     for (const packet of later) this.add(packet);
   }
 

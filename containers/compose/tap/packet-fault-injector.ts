@@ -9,7 +9,7 @@ import { RawSocket } from './libc.ts';
 import { PacketQueue, type HeldPacket } from './packet-queue.ts';
 import { Packet, SYN } from './packet.ts';
 import { rulesOf, type QueuedTraffic } from './queue-rules.ts';
-import { closeInPlaceOf, prefixOf, resetInPlaceOf, type ForgedSegment } from './tcp-segments.ts';
+import { closeInPlaceOf, prefixOf, replyTo, resetInPlaceOf, type ForgedSegment } from './tcp-segments.ts';
 
 /** Maximum number of packets that one hang fault holds back; further packets are dropped. */
 const HUNG_MAX = 2_000;
@@ -18,6 +18,17 @@ const FIRST_EPHEMERAL_PORT = 32_768;
 const SOCK_RAW = 3;
 /** A raw socket of this protocol sends whole IP packets, and receives nothing. */
 const IPPROTO_RAW = 255;
+
+/** A caller that ignores the status must be able to parse the body. */
+const ERROR_BODY = '{"error":"Service Unavailable"}';
+const UNAVAILABLE = [
+  'HTTP/1.1 503 Service Unavailable',
+  'Content-Type: application/json',
+  `Content-Length: ${ERROR_BODY.length}`,
+  'Connection: close',
+  '',
+  ERROR_BODY,
+].join('\r\n');
 
 /** The gate needs the same packets as a cut of every call. */
 const trafficOf = ({ except, serverPorts = [] }: GateScope): QueuedTraffic => ({
@@ -101,9 +112,12 @@ export class PacketFaultInjector {
     this.probe();
     this.#gate?.calls.close();
     const settle = (packet: Queued, action: GateAction, prefixEnd?: number): void => {
-      if (action === 'cut') this.#send(resetInPlaceOf(packet.bytes, prefixEnd));
+      if (action === 'cut' || action === 'unavailable') this.#send(resetInPlaceOf(packet.bytes, prefixEnd));
       if (action === 'close') this.#send(closeInPlaceOf(packet.bytes));
-      this.#queue?.setVerdict(packet.id, action === 'pass' ? action : 'refuse');
+      if (action === 'unavailable') this.#send(replyTo(packet.bytes, UNAVAILABLE));
+      if (action === 'acknowledge') this.#send(replyTo(packet.bytes));
+      const resetsSender = action === 'refuse' || action === 'cut' || action === 'close';
+      this.#queue?.setVerdict(packet.id, action === 'pass' ? action : resetsSender ? 'refuse' : 'drop');
     };
     const sendPrefix = ({ bytes }: Queued, breakAt: number): void => this.#send(prefixOf(bytes, breakAt));
     this.#gate = scope && { scope, calls: new CallGate({ emit, settle, sendPrefix, nowMs: kernelClockMs }, salt) };

@@ -3,7 +3,7 @@ import { ACK, FIN, RST, TCP } from './packet.ts';
 
 const TCP_HEADER_BYTES = 20;
 /** Offsets in the TCP header. */
-const AT = { sequence: 4, headerWords: 12, flags: 13, checksum: 16 } as const;
+const AT = { sequence: 4, acknowledgement: 8, headerWords: 12, flags: 13, window: 14, checksum: 16 } as const;
 const AF_INET = 2;
 const AF_INET6 = 10;
 /** For each IP version: the header's length, where its two addresses start, and their size. */
@@ -44,6 +44,26 @@ export function prefixOf(original: Uint8Array, breakAt: number): ForgedSegment {
   tcp.writeUInt16BE(0, AT.checksum);
   return inPacketLike(original, tcp);
 }
+
+/** Returns the segment with which the receiver of `original` would acknowledge it. With a `text`, it sends that and closes. */
+export function replyTo(original: Uint8Array, text = ''): ForgedSegment {
+  const { headerBytes, source, addressBytes } = IP[isV4(original) ? 4 : 6];
+  const received = Buffer.from(tcpOf(original));
+  const payloadBytes = received.length - (received.readUInt8(AT.headerWords) >> 4) * 4;
+  const tcp = Buffer.concat([swapped(received, 0, 2), Buffer.alloc(TCP_HEADER_BYTES - AT.sequence), Buffer.from(text)]);
+  tcp.writeUInt32BE(received.readUInt32BE(AT.acknowledgement), AT.sequence);
+  tcp.writeUInt32BE((received.readUInt32BE(AT.sequence) + payloadBytes) >>> 0, AT.acknowledgement);
+  tcp[AT.headerWords] = (TCP_HEADER_BYTES / 4) << 4;
+  tcp[AT.flags] = text === '' ? ACK : ACK | FIN;
+  tcp.writeUInt16BE(0xffff, AT.window);
+  const header = Buffer.from(original.subarray(0, headerBytes));
+  header.set(swapped(original, source, addressBytes), source);
+  return inPacketLike(header, tcp);
+}
+
+/** Two adjacent fields, such as ports, in the opposite order. */
+const swapped = (bytes: Uint8Array, start: number, size: number): Buffer =>
+  Buffer.concat([bytes.subarray(start + size, start + 2 * size), bytes.subarray(start, start + size)]);
 
 const isV4 = ([first = 0]: Uint8Array): boolean => first >> 4 === 4;
 const tcpOf = (packet: Uint8Array): Uint8Array =>

@@ -57,6 +57,6 @@ export type GateEvent = { atMs: number } & (
 /**
  * `cut-before` resets the connection in place of the call. `cut-after` closes it in place of the response, as a proxy or a
  * restarting server does. Several clients retry after that, but not after a reset. `hold-after` delivers the call, and holds
- * its response until a second verdict.
+ * its response until a second verdict. `unavailable` responds to an HTTP/1 request with status 503, and does not deliver it.
  */
-export type GateVerdict = 'pass' | 'cut-before' | 'cut-after' | 'hold-after';
+export type GateVerdict = 'pass' | 'cut-before' | 'cut-after' | 'hold-after' | 'unavailable';

@@ -5,6 +5,7 @@ import { text } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
 import { clinicRoutes } from './clinic.mjs';
 import { created, first, isFixed, isUnavailable, onReplica, sql, transaction } from './database.mjs';
+import { dinerRoutes } from './diner.mjs';
 import { forumRoutes } from './forum.mjs';
 import { kioskRoutes } from './kiosk.mjs';
 import { officeRoutes } from './office.mjs';
@@ -54,6 +55,7 @@ const admit = (table, id, person) =>
 
 const routes = {
   ...clinicRoutes,
+  ...dinerRoutes,
   ...forumRoutes,
   ...kioskRoutes,
   ...officeRoutes,

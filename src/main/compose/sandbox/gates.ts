@@ -215,6 +215,7 @@ export class Gates {
       connection,
       ...(source && replicas.length > 1 && { replica: replicas.indexOf(source) }),
       ...(write && { write }),
+      ...(protocol === 'http' && { isHttp: true as const }),
       ...(readsToo && { readsToo }),
       ...(isInTransaction && { isInTransaction }),
       ...((response === 'none' || protocol === 'smtp') && { isOneWay: true as const }),

@@ -126,7 +126,7 @@ class Trial {
     if (type !== 'cut-before' && type !== 'cut-after') return this.#hold.verdict;
     this.#isInForce = true;
     this.#crashes.addCut(seen);
-    return type;
+    return action.isUnavailable ? 'unavailable' : type;
   }
 
   get #areBothHeld(): boolean {

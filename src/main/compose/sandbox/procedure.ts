@@ -1,5 +1,6 @@
 /** The order of a sandbox's experiments. The quick faults come first, so that most findings come early. */
 import { messageOf } from '#protocol/errors.ts';
+import { errorStatusPlansOf, ignoredStatusesOf } from '#core/compose/resilience/experiments/error-statuses.ts';
 import { checkCutOf, readCutsOf, repeatedReadCutOf } from '#core/compose/resilience/experiments/failed-reads.ts';
 import { mayFollow, type TimedCall } from '#core/compose/resilience/experiments/late-jobs.ts';
 import { mayLockOut } from '#core/compose/resilience/experiments/left-locks.ts';
@@ -68,6 +69,7 @@ export class Procedure {
       await begin(write);
     });
     this.#noteLateWrites(search.unexplained);
+    for (const names of ignoredStatusesOf(experiments)) this.#note(message('resilience.write.status', names));
     const encrypted = listOf(encryptedEdgesOf(experiments));
     if (encrypted) this.#note(message('resilience.write.encrypted', { names: encrypted }));
     await replicas.stopSurplus();
@@ -141,6 +143,7 @@ export class Procedure {
     const twice = { write, sent: [write, write] };
     const check = !experiments.hasIdentity(write) && checkCutOf(normal, experiments.like(twice)[0]);
     if (check) await this.#survives({ ...twice, action: check });
+    for (const plan of errorStatusPlansOf(experiments, write)) await this.#tester.probe(plan);
     if (!bench.writes.learned[write]?.reads().length) return;
     for (const action of cacheCutsOf(experiments.normalOf(write)))
       await this.#survives({ write, sent: [write], action });

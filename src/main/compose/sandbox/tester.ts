@@ -174,7 +174,11 @@ export class Tester {
     const { experiments, bench } = this.#context;
     const { write } = suspect;
     if (experiments.judge(suspect).kind !== 'partial-write' || experiments.readInPlaceOf(write)) return;
-    const [request] = bench.writes.learned[write]?.reads() ?? [];
+    // An RPC interface sends its reads as POST too.
+    const inert = bench.writes.learned.find(
+      ({ changed, original }, one) => one > write && original && changed.length === 0,
+    );
+    const [request = inert?.original?.request] = bench.writes.learned[write]?.reads() ?? [];
     if (!request || !mayBeBookkeeping(experiments.normalOf(write), suspect)) return;
     const read = derive(this.#context, write, request, bench.writes.stateOf(write), { isRead: true });
     await this.refer({ write: read, sent: [read] });
@@ -208,12 +212,26 @@ export class Tester {
     if (!canConfirm || this.#isListed(suspect)) return experiments.causesOf(suspect).length > 0;
     await this.#repeatReferences(plan);
     if (experiments.causesOf(suspect).length === 0) return false;
-    if (!repeatsCut(experiments, suspect)) await this.#runInForce(plan, this.#waitAfter(suspect));
-    await this.#run({ write, sent: [write] }, 'brief');
+    await this.#repeatWithControl(plan, suspect);
     if (isConfirmed(experiments, suspect))
       this.#confirmed.push(...experiments.causesOf(suspect).map((cause) => ({ write, check, cause })));
     else this.#timedOut.delete(tracesOf(suspect));
     return true;
+  }
+
+  /** For an experiment that is no part of any check, and so must not shorten the waits of others. */
+  async probe(plan: ExperimentPlan): Promise<void> {
+    const suspect = await this.#runInForce(plan, 'full');
+    await this.#referToRead(suspect);
+    if (this.#context.experiments.causesOf(suspect).length > 0) await this.#repeatWithControl(plan, suspect);
+    this.#timedOut.delete(tracesOf(suspect));
+  }
+
+  async #repeatWithControl(plan: ExperimentPlan, suspect: Recorded): Promise<void> {
+    const { experiments } = this.#context;
+    const write = experiments.parentOf(plan.write);
+    if (!repeatsCut(experiments, suspect)) await this.#runInForce(plan, this.#waitAfter(suspect));
+    await this.#run({ write, sent: [write] }, 'brief');
   }
 
   /** How long its repeat has to wait. A surplus ends the wait early, so it says nothing about how late the jobs may be. */

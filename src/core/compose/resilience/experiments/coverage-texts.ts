@@ -99,6 +99,11 @@ export const coverageTexts: Record<ResilienceMessage['text'], Text> = {
     'écrase l’état d’une livraison ultérieure si elle arrive après celle-ci, ce qui est un défaut sauf si l’expéditeur garantit leur ordre : {request}',
     'sobrescribe el estado de una entrega posterior si llega después de ella, lo que es un defecto salvo que el emisor mantenga su orden: {request}',
   ],
+  'resilience.write.status': [
+    '{request} copes with a lost connection to {service}, but ends with wrong data if {command} gets status 503. Unless {service} never sends an error, check that status',
+    '{request} supporte une connexion perdue vers {service}, mais laisse des données incorrectes si {command} reçoit le statut 503. Vérifiez ce statut, sauf si {service} ne renvoie jamais d’erreur',
+    '{request} soporta una conexión perdida con {service}, pero deja datos incorrectos si {command} recibe el estado 503. Compruebe ese estado, salvo que {service} nunca devuelva un error',
+  ],
   'resilience.write.stranded': [
     'no response within {time} after one of its calls was cut, which counts as a failure: {request}',
     'aucune réponse en {time} après la coupure d’un de ses appels, ce qui compte comme un échec : {request}',

@@ -25,7 +25,7 @@ export type Recorded = EventOf<'experiment'>;
 const SHARED_BY_MIN = 3;
 
 export const planKey = ({ write, sent, action }: ExperimentPlan): string =>
-  `${write} ${sent.join()} ${action ? `${action.type} ${pointKey(action.point)} ${action.isAtOnce} ${action.awaitsJobs} ${action.isRetried} ${action.hasReads}` : ''}`;
+  `${write} ${sent.join()} ${action ? `${action.type} ${pointKey(action.point)} ${action.isAtOnce} ${action.awaitsJobs} ${action.isRetried} ${action.hasReads} ${action.isUnavailable}` : ''}`;
 
 export class Experiments {
   setting: Setting;
@@ -160,12 +160,12 @@ export class Experiments {
     return normal;
   }
 
-  /** Null for an experiment that only shows what is normal. */
+  /** Null for an experiment that only shows what is normal, or only leads to a note. */
   faultOf({ write, sent: [first, second], action }: ExperimentPlan): WriteFault | null {
     if (this.isLate(write)) return 'twice';
     if (action === undefined) return second === write && first === write && this.hasIdentity(write) ? 'twice' : null;
     if (isRace({ action })) return first === second ? 'twice' : 'pair';
-    if (action.type.startsWith('cut')) return 'cut';
+    if (action.type.startsWith('cut')) return action.isUnavailable ? null : 'cut';
     if (comparesReads({ action })) return action.type === 'read-around' ? null : 'pair';
     return action.type === 'kill' ? 'kill' : 'twice';
   }

@@ -32,7 +32,9 @@ function storesJob(experiments: Experiments, write: number, service?: string): b
 
 /** Whether the write takes its steps back whenever a call has not been served, and so fails only at one whose response is lost. */
 function missesOnlyDoubt(experiments: Experiments, { write, action }: Experiment): boolean {
-  const unserved = experiments.from(write).filter((one) => one.action?.type === 'cut-before' && !one.action.isRead);
+  const unserved = experiments
+    .from(write)
+    .filter(({ action: cut }) => cut?.type === 'cut-before' && !cut.isRead && !cut.isUnavailable);
   const hasUndone = unserved.some(({ calls, responses }) => {
     const later = calls.slice(calls.findIndex(({ isUnserved }) => isUnserved) + 1);
     return !responses[0]?.isAcknowledged && later.some((call) => call.write !== undefined && !call.isJob);

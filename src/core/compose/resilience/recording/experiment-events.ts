@@ -70,6 +70,8 @@ const call = z.object({
   /** Which replica made it, if its service has several. */
   replica: number.exactOptional(),
   write: z.enum(['once', 'idempotent']).exactOptional(),
+  /** HTTP/1, without TLS. */
+  isHttp: flag,
   readsToo: flag,
   /** A transaction is open after it, although no `begin` call may have come. */
   isInTransaction: flag,
@@ -134,6 +136,8 @@ const plan = z.object({
       /** For a cut: the call is a read. With `isInRepeat`, it is one of the second delivery. */
       isRead: flag,
       isInRepeat: flag,
+      /** For `cut-before`: the caller gets status 503 in place of a reset. */
+      isUnavailable: flag,
       /** For a cut: the smoke test's reads run before and after the write. */
       hasReads: flag,
       /** For `write-during`: the call is the commit, and only its response waits. */

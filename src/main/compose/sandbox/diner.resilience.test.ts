@@ -1,0 +1,18 @@
+/** Defects that need another record of the seed data, or an error status. */
+import { expect, test, vi } from 'vitest';
+import { RUN_LIMIT_MS } from '../resilience/weak-project.testing.ts';
+import { checksIn, openMarket } from './market.testing.ts';
+
+test('finds each, and clears its fix', { tags: ['slow', 'postgres'], timeout: RUN_LIMIT_MS }, async () => {
+  const diner = openMarket('diner-smoke.mjs');
+  const run = () => diner.test('--faults', 'cut,twice,pair', '--arrival-timeout', '2s');
+  const report = await run();
+  expect(checksIn(report, 'weak')).toEqual(['POST /diner/price pair', 'POST /diner/leave pair']);
+  expect(report.notes.filter((note) => note.includes('503'))).toEqual([expect.stringContaining('/diner/photo')]);
+  vi.stubEnv('FIXED', '1');
+  const retest = await run();
+  expect(checksIn(retest, 'weak')).toEqual([]);
+  expect(checksIn(retest, 'fine')).toContain('POST /diner/wish cut');
+  expect(retest.fixed).toHaveLength(2);
+  expect(retest.notes.join()).not.toContain('503');
+});
