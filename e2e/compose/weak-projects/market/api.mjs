@@ -7,6 +7,7 @@ import { clinicRoutes } from './clinic.mjs';
 import { created, first, isFixed, isUnavailable, onReplica, sql, transaction } from './database.mjs';
 import { dinerRoutes } from './diner.mjs';
 import { forumRoutes } from './forum.mjs';
+import { guestbookRoutes } from './guestbook.mjs';
 import { kioskRoutes } from './kiosk.mjs';
 import { officeRoutes } from './office.mjs';
 import { shelfRoutes } from './shelf.mjs';
@@ -56,6 +57,7 @@ const admit = (table, id, person) =>
 const routes = {
   ...clinicRoutes,
   ...dinerRoutes,
+  ...guestbookRoutes,
   ...forumRoutes,
   ...kioskRoutes,
   ...officeRoutes,

@@ -115,3 +115,8 @@ create table cooks (id serial primary key, is_in bool);
 insert into guests values (1, 0);
 insert into menus values (1, '[{"id": "soup", "cents": 400}, {"id": "stew", "cents": 800}]');
 insert into cooks values (1, true), (2, true);
+create table signatures (id serial primary key, name text);
+create table guestbooks (id serial primary key, likes int);
+insert into guestbooks values (1, 0);
+create table pinboards (id serial primary key, pins int);
+insert into pinboards values (1, 800);

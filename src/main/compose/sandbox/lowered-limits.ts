@@ -6,6 +6,7 @@ import { isInsert } from '#core/compose/resilience/experiments/points.ts';
 import {
   additionFor,
   capsOf,
+  fittingIn,
   storedLimitsOf,
   type StoredLimit,
 } from '#core/compose/resilience/experiments/stored-limits.ts';
@@ -44,7 +45,7 @@ async function lower(
   pair: Pair,
   limit: StoredLimit,
 ): Promise<Pair | 'idle' | 'fixed' | 'refusing'> {
-  const { bench } = context;
+  const { bench, experiments } = context;
   const lowered = Object.keys(limit.values).map((name) => columnOf(limit, name));
   const caps = capsOf(limit);
   let obstacle: 'fixed' | 'refusing' | undefined;
@@ -59,8 +60,7 @@ async function lower(
     if (state !== null) {
       const write = inState(context, pair[0], state, { lowered, setup: 'last-item' });
       const other = inState(context, pair[1], state);
-      const { responses } = await tester.refer({ write, sent: [other, write] });
-      fitting = responses.filter(({ isAcknowledged }) => isAcknowledged).length;
+      fitting = fittingIn(experiments.normalOf(write), await tester.refer({ write, sent: [other, write] }));
       if (fitting === 1) return [write, other];
     }
     if (fitting === 0) obstacle = state === null ? 'fixed' : 'refusing';

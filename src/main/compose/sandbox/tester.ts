@@ -24,6 +24,7 @@ import type { Experiment, ExperimentPlan } from '#core/compose/resilience/record
 import type { Bench } from './bench.ts';
 import { runExperiment } from './lab.ts';
 import { worksAgain, type Repeat } from './recovery.ts';
+import { RedirectedFailures } from './redirected-failures.ts';
 import { derive } from './variants.ts';
 
 /** Times with a resolution of a second must differ between two repeats, to be recognized. */
@@ -58,10 +59,14 @@ export class Tester {
   #interrupted: number | null = null;
   /** By write, an experiment that has sent it twice in turn. */
   readonly #duplicates = new Map<number, Experiment>();
+  readonly #redirects: RedirectedFailures;
   #slowestRecoveryMs = 0;
 
   constructor(context: Context) {
     this.#context = context;
+    this.#redirects = new RedirectedFailures(context.bench.writes, (plan) =>
+      this.attempt(plan, () => this.#jobsMs(plan), this.#jobsMs(plan)),
+    );
   }
 
   /** Does not record the experiment. */
@@ -151,6 +156,7 @@ export class Tester {
       await this.settle();
       attempt = await this.attempt(plan, patience, waitsMs);
     }
+    if (plan.action && experiments.causesOf(attempt).length > 0) attempt = await this.#redirects.correct(plan, attempt);
     const experiment = this.keep(attempt);
     if (bench.services.exits.length > exits) await this.#recover(experiments.parentOf(plan.write));
     return experiment;
@@ -268,7 +274,7 @@ export class Tester {
     const write = experiments.parentOf(plan.write);
     if (bench.services.hasRestarted) await this.#recover(write);
     const normal = experiments.normalOf(write);
-    let [wasWrong, lastMs] = [false, 0];
+    let [wasWrong, lastMs, traces] = [false, 0, ''];
     const patience = (draft: Experiment): number => {
       const [judgement, causes] = [experiments.judge(draft), experiments.causesOf(draft)];
       const isKnown = causes.every((cause) =>
@@ -276,9 +282,8 @@ export class Tester {
       );
       if (wasWrong && judgement.kind === null && !endsProcess(draft))
         this.#slowestRecoveryMs = Math.max(this.#slowestRecoveryMs, draft.waitedMs);
-      wasWrong = judgement.kind !== null;
-      const hasWaited =
-        wait !== 'full' || this.#timedOut.has(tracesOf(draft)) || (causes.length > 0 && this.#isListed(draft));
+      [wasWrong, traces] = [judgement.kind !== null, tracesOf(draft)];
+      const hasWaited = wait !== 'full' || this.#timedOut.has(traces) || (causes.length > 0 && this.#isListed(draft));
       const circumstances = {
         arrivalMs,
         hasWaited,
@@ -292,7 +297,7 @@ export class Tester {
       return Math.max(lastMs, isRace(plan) ? this.#jobsMs(plan) : 0);
     };
     const experiment = await this.#perform(plan, patience, this.#jobsMs(plan));
-    if (lastMs > jobsEndMs(normal, experiment)) this.#timedOut.add(tracesOf(experiment));
+    if (lastMs > jobsEndMs(normal, experiment)) this.#timedOut.add(traces);
     return experiment;
   }
 

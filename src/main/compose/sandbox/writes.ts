@@ -6,6 +6,8 @@ import type { Read } from '#core/compose/resilience/experiments/stale-reads.ts';
 import type { Experiment, ExperimentPlan } from '#core/compose/resilience/recording/experiment-events.ts';
 import { markOf } from '#core/compose/resilience/recording/reading.ts';
 import { compareResponse, type HttpResponse } from '#core/compose/resilience/recording/response-classifier.ts';
+import { flashMessageOf } from '#core/compose/workload/flash-message.ts';
+import { pageRequestOf } from '#core/compose/workload/redirect-page.ts';
 import { ProjectRequest } from '../resilience/project-request.ts';
 import type { ResilienceOptions } from '../resilience/run-resilience.ts';
 import type { FreshCopy, Prepared } from './fresh-copies.ts';
@@ -50,6 +52,8 @@ export class Writes {
   #prepared = new Map<number, ProjectRequest | undefined>();
   /** The latest response to each write. */
   readonly #responses = new Map<number, Promise<HttpResponse | null>>();
+  /** An entry for each write of the present experiment. It is empty unless the write was acknowledged. */
+  #sent: { request?: ProjectRequest; response?: HttpResponse }[] = [];
 
   constructor(options: Pick<ResilienceOptions, 'client' | 'signal' | 'expected'>, learned: readonly LearnedWrite[]) {
     [this.#options, this.learned] = [options, learned];
@@ -128,7 +132,7 @@ export class Writes {
 
   /** Prepares the fresh copies of an experiment. Returns how long their steps need to settle, or null if there are none. */
   async begin({ write, sent }: ExperimentPlan): Promise<number | null> {
-    this.#prepared = new Map();
+    [this.#prepared, this.#sent] = [new Map(), []];
     let [first, settleMs]: [Prepared | null, number | null] = [null, null];
     for (const one of new Set([write, ...sent])) {
       const { copy, settleMs: ownMs = 0 } = this.#entries[one] ?? {};
@@ -156,9 +160,9 @@ export class Writes {
     write: number,
     { request, isRetry = false }: { request?: ProjectRequest; isRetry?: boolean } = {},
   ): Promise<{ response: Experiment['responses'][number]; headers: HttpResponse['headers'] }> {
-    const pending = Promise.resolve(request ?? this.#requestOf(write)).then((one) =>
-      one ? this.#fetch(one, isRetry ? 1 : THROTTLED_ATTEMPTS) : null,
-    );
+    const [chosen, exchange] = [Promise.resolve(request ?? this.#requestOf(write)), {}];
+    this.#sent.push(exchange);
+    const pending = chosen.then((one) => (one ? this.#fetch(one, isRetry ? 1 : THROTTLED_ATTEMPTS) : null));
     this.#responses.set(write, pending);
     const response = await pending;
     if (!response) return { response: { status: null, isAcknowledged: false }, headers: {} };
@@ -168,8 +172,29 @@ export class Writes {
     const result = compareResponse(response, [...successes, ...alsoNormal]);
     const isAcknowledged = hasText && result !== 'failed';
     if (isAcknowledged && successes.length < SUCCESSES_MAX) successes.push(response);
+    if (isAcknowledged) Object.assign(exchange, { request: await chosen, response });
     const { status, headers } = response;
     return { response: { status, isAcknowledged, ...(result === 'unusual' && { isUnusual: true }) }, headers };
+  }
+
+  /** For each write of the last experiment, the message on the page to which it has redirected. */
+  async messages(): Promise<string[][]> {
+    const messages: string[][] = [];
+    for (const { request, response } of this.#sent)
+      messages.push(request && response && response.status >= 300 ? await this.#messageOf(request, response) : []);
+    return messages;
+  }
+
+  async #messageOf(request: ProjectRequest, response: HttpResponse): Promise<string[]> {
+    const location = String(response.headers['location'] ?? '');
+    const load = async (headers: HttpResponse['headers']): Promise<string | null> => {
+      const spec = pageRequestOf(request.spec, { ...response, headers });
+      const page = spec && (await this.#fetch(new ProjectRequest(spec, request.target, [])));
+      return page && page.status < 300 ? page.body : null;
+    };
+    // A message in a cookie would show again.
+    const [page, again] = [await load(response.headers), await load({ location })];
+    return page === null || again === null ? [] : flashMessageOf(location, page, again);
   }
 
   async #requestOf(write: number): Promise<ProjectRequest | undefined> {

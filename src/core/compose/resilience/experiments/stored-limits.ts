@@ -1,8 +1,12 @@
 /** Finds the numbers in the stores that may limit a write, and the value at which only one more fits. Pure. */
 import type { Addition, Row, RowChange, TrackedTable } from '#protocol/store-changes.ts';
 import { isKeyName } from '#protocol/store-reading.ts';
+import type { Experiment } from '../recording/experiment-events.ts';
+import { differencesOf } from './differences.ts';
 import { lettersOf, placeOf } from './encode.ts';
+import { isSurplus } from './judge.ts';
 import { ITEMS_MAX, REPEATS_MAX } from './limits.ts';
+import type { NormalOutcome } from './normal-outcome.ts';
 
 /** Numbers of one row, which are lowered together. */
 export type StoredLimit = Pick<RowChange, 'store' | 'table'> & { key: Row; values: Record<string, number> };
@@ -86,6 +90,14 @@ export function storedLimitsOf(
 export function additionFor({ table, key, values }: StoredLimit, cap: number): Addition {
   const amounts = Object.entries(values).map(([name, value]) => [name, Math.min(0, cap - Math.floor(value))] as const);
   return { table, key, amounts: Object.fromEntries(amounts) };
+}
+
+/** How many of two writes in turn have taken effect. A form may refuse with the redirect of a success. */
+export function fittingIn(normal: NormalOutcome, { responses, changes }: Experiment): number {
+  const [acknowledged, compared] = [responses.filter(({ isAcknowledged }) => isAcknowledged), normal.compared(changes)];
+  if (compared.length === 0) return 0;
+  const hasTwo = differencesOf(normal.effect, compared).some((one) => one.type === 'extra' || isSurplus(one));
+  return Math.min(acknowledged.length, hasTwo ? 2 : 1);
 }
 
 /** Yields caps, and receives how many of two requests fit under each. Ends once none is left at which exactly one could. */

@@ -1,0 +1,6 @@
+// An ordinary smoke test of the routes in guestbook.mjs.
+import { send } from './client.mjs';
+
+await send('POST', '/guestbook/sign', { name: 'Ada' });
+await send('POST', '/guestbook/like');
+await send('POST', '/guestbook/pin');

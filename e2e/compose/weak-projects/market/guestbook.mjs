@@ -1,0 +1,31 @@
+// Forms that redirect to one page, whether they succeed or fail. ./README.md lists their defects with the correct twins.
+import { first, isFixed, lock, sql, transaction } from './database.mjs';
+
+/** A session in memory, which collects messages until a page shows them. */
+const messages = [];
+const redirect = (headers) => [303, {}, { location: '/guestbook', ...headers }];
+const inSession = (text) => (messages.push(text), redirect());
+const inCookie = (text) => redirect({ 'set-cookie': `flash=${text}` });
+
+export const guestbookRoutes = {
+  async 'GET /guestbook'(_, __, { cookie }) {
+    const { rows } = await sql('select name from signatures');
+    return [200, { rows, messages: messages.splice(0), flash: /flash=(\w+)/.exec(cookie)?.[1], now: Date.now() }];
+  },
+  'POST /guestbook/sign': ({ name }) =>
+    sql('insert into signatures (name) values ($1)', name).then(
+      () => inSession('Signed'),
+      () => inSession(isFixed ? 'Not signed' : 'Signed'),
+    ),
+  'POST /guestbook/pin': () =>
+    transaction(async (run) => {
+      const { pins } = await first(run(`select pins from pinboards ${lock}`));
+      if (pins > 0) await run('update pinboards set pins = pins - 1');
+      return inCookie(pins > 0 ? 'Pinned' : 'Full');
+    }),
+  async 'POST /guestbook/like'() {
+    const { likes } = await first(sql('select likes from guestbooks'));
+    const { rowCount } = await sql('update guestbooks set likes = $1 + 1 where likes = $1', likes);
+    return inCookie(rowCount === 0 && isFixed ? 'Conflict' : 'Liked');
+  },
+};

@@ -1,0 +1,28 @@
+import { expect, test } from 'vitest';
+import type { Experiment } from '#core/compose/resilience/recording/experiment-events.ts';
+import { flashMessageOf } from '#core/compose/workload/flash-message.ts';
+import { RedirectedFailures } from './redirected-failures.ts';
+
+const page = (token: string, message = '') => `<input value="${token}"><p>${message}</p><li>Not shipped</li>`;
+
+test('a message is what shows only once, or stands in the query', () => {
+  expect(flashMessageOf('/a?failed=1', page('x1', 'Not saved: 17'), page('y2'))).toEqual(['failed 0', 'Not saved: 0']);
+});
+
+// In each row: the suspect's message, those of two plain runs, and that of the suspect's repeat.
+test.each([
+  ['another message', ['Failed', 'Saved', 'Saved', 'Failed'], false],
+  ['a message where there is usually none', ['Failed', '', '', 'Failed'], false],
+  ['the usual message', ['Saved', 'Saved', 'Saved'], true],
+  ['no message', [''], true],
+  ['the message of an earlier experiment', ['Failed,Saved', 'Saved', 'Saved', 'Saved'], true],
+  ['a text that varies by itself', ['Tip A', 'Tip B', 'Tip C'], true],
+])('a redirect with %s', async (_, texts, isAcknowledged) => {
+  const experiment = { write: 0, sent: [0], responses: [{ status: 302, isAcknowledged: true }] } as Experiment;
+  const messages = async () => [texts.shift()?.split(',').filter(Boolean) ?? []];
+  const { responses } = await new RedirectedFailures({ messages }, async () => experiment).correct(
+    experiment,
+    experiment,
+  );
+  expect([responses, texts]).toEqual([[{ status: 302, isAcknowledged }], []]);
+});
