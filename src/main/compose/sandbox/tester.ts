@@ -6,6 +6,7 @@ import type { Experiments, Recorded } from '#core/compose/resilience/experiments
 import { isWrite, type NormalOutcome } from '#core/compose/resilience/experiments/normal-outcome.ts';
 import {
   areComplete,
+  backoffMs,
   endsProcess,
   endsWithResponse,
   jobsEndMs,
@@ -274,6 +275,10 @@ export class Tester {
     const write = experiments.parentOf(plan.write);
     if (bench.services.hasRestarted) await this.#recover(write);
     const normal = experiments.normalOf(write);
+    const { action } = plan;
+    const unserved =
+      action?.type === 'cut-after' ? experiments.like({ ...plan, action: { ...action, type: 'cut-before' } }) : [];
+    const recovered = unserved.find((one) => one.isInForce && experiments.judge(one).kind === null);
     let [wasWrong, lastMs, traces] = [false, 0, ''];
     const patience = (draft: Experiment): number => {
       const [judgement, causes] = [experiments.judge(draft), experiments.causesOf(draft)];
@@ -294,7 +299,8 @@ export class Tester {
         draft.isInForce && (wait !== 'none' || draft.lateMs > 0)
           ? patienceMs(normal, draft, judgement, circumstances)
           : 0;
-      return Math.max(lastMs, isRace(plan) ? this.#jobsMs(plan) : 0);
+      const retryMs = recovered && !wasWrong ? backoffMs(normal, draft, recovered) : 0;
+      return Math.max(lastMs, retryMs, isRace(plan) ? this.#jobsMs(plan) : 0);
     };
     const experiment = await this.#perform(plan, patience, this.#jobsMs(plan));
     if (lastMs > jobsEndMs(normal, experiment)) this.#timedOut.add(traces);

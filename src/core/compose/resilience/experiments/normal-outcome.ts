@@ -27,6 +27,21 @@ function numbered(calls: readonly ExperimentCall[]): UsualCall[] {
   });
 }
 
+/** A worker's job is over once it has acknowledged it, and blocks for the next. Later calls only depend on how long it was watched. */
+function withoutIdlePolls(calls: readonly UsualCall[], queues: ReadonlySet<string>): UsualCall[] {
+  const workers = Map.groupBy(
+    calls.filter(({ isJob }) => isJob),
+    ({ from }) => from,
+  );
+  const idle = [...workers.values()].flatMap((own) => {
+    const work = own.findLastIndex((call) => isWrite(call) && !queues.has(call.to));
+    const acknowledgement = own.findIndex((call, index) => index > work && isWrite(call) && !call.isBlocking);
+    const wait = own.findIndex((call, index) => index > Math.max(work, acknowledgement) && call.isBlocking);
+    return work < 0 || wait < 0 ? [] : own.slice(wait + 1);
+  });
+  return calls.filter((call) => !idle.includes(call));
+}
+
 /** The tables to which the background adds rows at its own pace, and for which the write has no call of its own. */
 const backgroundTablesIn = ({ background }: Setting, calls: readonly ExperimentCall[]): string[] =>
   background.flatMap(({ to, command }) => {
@@ -82,7 +97,7 @@ export class NormalOutcome {
       ...two.map(({ store }) => store),
       ...calls.flatMap((one) => (one.write || !one.isJob ? one.to : [])),
     ]);
-    this.calls = calls.filter(({ to }) => !this.isQueue(to) || fed.has(to));
+    this.calls = withoutIdlePolls(calls, this.#queues).filter(({ to }) => !this.isQueue(to) || fed.has(to));
     const foreign = backgroundTablesIn(setting, this.calls).filter((place) =>
       two.some((row) => placeOf(row) === place),
     );

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { at, call, inserted, Notes } from './experiments.testing.ts';
-import { areComplete, patienceMs } from './patience.ts';
+import { areComplete, backoffMs, patienceMs } from './patience.ts';
 import { killsOf } from './points.ts';
 
 const [order, item] = [call('INSERT orders'), call('INSERT items')];
@@ -56,4 +56,38 @@ test('a worker is killed before it acknowledges its job, which is then awaited a
   const killed = notes.run({ write: 0, sent: [0], action: at('kill', acknowledgement) }, { rows, calls });
   const circumstances = { arrivalMs: 77_000, hasWaited: false, isKnown: false, slowestRecoveryMs: 0 };
   expect(patienceMs(normal, killed, notes.experiments.judge(killed), circumstances)).toBe(77_000);
+});
+
+test('a lost response is watched for as long as the retry of a lost call took', () => {
+  const store = { ...order, isJob: true as const };
+  const notes = newNotes().learn(0, { rows, calls: [store] });
+  const cut = (type: 'cut-before' | 'cut-after', calls: (typeof store)[]) =>
+    notes.run({ write: 0, sent: [0], action: at(type, store) }, { rows, calls });
+  const recovered = { ...cut('cut-before', [store, store]), lateMs: 30_000 };
+  const waits = [[store], [store, store]].map((calls) =>
+    backoffMs(notes.experiments.normalOf(0), cut('cut-after', calls), recovered),
+  );
+  expect(waits).toEqual([45_000, 0]);
+});
+
+test.each([
+  ['WORK ACK WAIT TAKE WAIT SELECT TAKE', 'WORK ACK WAIT'],
+  ['WORK WAIT ACK WAIT WAIT', 'WORK WAIT ACK WAIT'],
+  ['WORK WAIT WAIT', 'WORK WAIT'],
+  ['WORK ACK WAIT TAKE WORK ACK', 'WORK ACK WAIT TAKE WORK ACK'],
+])('of a worker’s calls %s, its job has %s', (seen, own) => {
+  const jobs = seen
+    .split(' ')
+    .map((command) =>
+      call(command, {
+        from: 'worker',
+        to: /WORK|SELECT/.test(command) ? 'db' : 'redis',
+        isJob: true,
+        ...(command === 'WAIT' && { isBlocking: true }),
+      }),
+    );
+  const { calls } = newNotes()
+    .learn(0, { rows, calls: [call('LPUSH', { to: 'redis' }), ...jobs] })
+    .experiments.normalOf(0);
+  expect(calls.map(({ command }) => command).join(' ')).toBe(`LPUSH ${own}`);
 });

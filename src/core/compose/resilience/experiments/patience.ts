@@ -4,7 +4,7 @@ import { placeOf } from './encode.ts';
 import { unservedIn, type Judgement } from './judge.ts';
 import { holdsTime } from './left-locks.ts';
 import { callKey, isWrite, type NormalOutcome } from './normal-outcome.ts';
-import { comparesReads, hasJobs, isFaulted, isRace, meetsJob } from './points.ts';
+import { comparesReads, hasJobs, isFaulted, isRace, meetsJob, occurrencesOf } from './points.ts';
 
 export const RESPONSE_TIMEOUT_MS = 30_000;
 /** Most workers poll at least this often. */
@@ -17,6 +17,8 @@ const SUSPICION_MS = 3_000;
 const RETRY_MS = 10_000;
 /** A job that a worker has taken returns only when its lock has expired. BullMQ takes up to 90 s. */
 const ARRIVAL_MS = 100_000;
+/** How much longer a backoff may be than the one before it. */
+const JITTER = 1.5;
 /** Some jobs are retried without end. */
 const SLOWDOWN_MAX = 4;
 
@@ -112,6 +114,15 @@ export function tracesOf(experiment: Experiment): string {
     responses.map(({ isAcknowledged }) => isAcknowledged),
     [...new Set(places.map(String))].toSorted(),
   ].join(' ');
+}
+
+/**
+ * A caller cannot tell a lost response from a lost call, so it retries both after the same backoff. Until then, the outcome looks
+ * right. `recovered` has cut the same call before it was served, and has ended right.
+ */
+export function backoffMs(normal: NormalOutcome, experiment: Experiment, recovered: Experiment): number {
+  const isRetried = (one: Experiment): boolean => occurrencesOf(one) > occurrencesOf(one, normal.calls);
+  return isRetried(recovered) && !isRetried(experiment) ? Math.min(ARRIVAL_MS, JITTER * recovered.lateMs) : 0;
 }
 
 export function patienceMs(
