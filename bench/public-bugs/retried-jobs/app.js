@@ -1,20 +1,33 @@
-// Jobs that BullMQ runs again after a backoff, although their only statement has succeeded. V=new makes it idempotent.
+// Jobs that run again after a backoff, although their only statement has succeeded. V=new makes it idempotent.
 const { randomUUID } = require('node:crypto');
 const { Queue, Worker } = require('bullmq-new');
-const { db, isFixed, route, start } = require('../web.js');
+const { add, db, every, isFixed, route, start } = require('../web.js');
 
-const BACKOFF_MS = { credits: 3_000, payouts: 30_000 };
 const connection = { host: 'redis' };
+const store = (table, job) => db(table).insert({ job }, 'id').onConflict().ignore();
+
+const remove = (id) => db('jobs').where({ id }).delete();
+
+async function payNext() {
+  const { id } = (await db('jobs').where('run_at', '<=', db.fn.now()).first()) ?? {};
+  if (id === undefined) return;
+  await store('payouts', id).then(
+    () => remove(id).catch(() => remove(id)),
+    () => db.raw("update jobs set run_at = now() + interval '20 seconds' where id = ?", [id]),
+  );
+}
 
 if (process.argv[2] === 'worker') {
-  const store = async ({ name, id }) => void (await db(name).insert({ job: id }).onConflict().ignore());
-  new Worker('jobs', store, { connection }).on('error', console.error);
+  new Worker('credits', ({ id }) => store('credits', id), { connection }).on('error', console.error);
+  void every(300, payNext);
 } else {
-  const queue = new Queue('jobs', { connection }).on('error', console.error);
-  for (const [name, backoff] of Object.entries(BACKOFF_MS))
-    route('post', `/${name}`, () =>
-      queue.add(name, {}, { jobId: randomUUID(), attempts: 5, backoff, removeOnComplete: true }).then(() => ({})),
-    );
+  const defaultJobOptions = { attempts: 5, backoff: 3_000, removeOnComplete: true };
+  const queue = new Queue('credits', { connection, defaultJobOptions }).on('error', console.error);
+  route('post', '/credits', () => queue.add('credit', {}, { jobId: randomUUID() }).then(() => ({})));
+  route('post', '/payouts', () => add(db, 'jobs', { run_at: db.fn.now() }));
   const columns = `id serial primary key, job text ${isFixed ? 'unique' : ''}`;
-  void start(...Object.keys(BACKOFF_MS).map((name) => `create table if not exists ${name} (${columns})`));
+  void start(
+    'create table if not exists jobs (id serial primary key, run_at timestamptz)',
+    ...['credits', 'payouts'].map((name) => `create table if not exists ${name} (${columns})`),
+  );
 }

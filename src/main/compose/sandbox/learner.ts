@@ -15,6 +15,7 @@ import { callKey, isWrite, NormalOutcome } from '#core/compose/resilience/experi
 import { POLL_PERIOD_MS } from '#core/compose/resilience/experiments/patience.ts';
 import { hasJobs } from '#core/compose/resilience/experiments/points.ts';
 import {
+  hasRespelledCall,
   hasShorterJob,
   hasStrayCalls,
   mayBeTimer,
@@ -43,7 +44,7 @@ const IDLE_MS_MIN = 150;
 const TIMERS_MS = 62_000;
 const RENEWALS_MAX = 3;
 /** A job may also do something at random, such as a cleanup. */
-const UNEVEN_JOBS_MAX = 2;
+const UNEVEN_MAX = 2;
 
 const rejection = ({ responses: [response] }: Experiment): ResilienceMessage | null =>
   response?.isAcknowledged
@@ -59,8 +60,8 @@ export class Learner {
   readonly #prompt = new Set<number>();
   /** By write, the keys of the late calls that are known to be its own. */
   readonly #awaited = new Map<number, readonly string[]>();
-  /** By write, how often its repeats had different jobs. */
-  readonly #unevenJobs = new Map<number, number>();
+  /** By write, how often its repeats had different calls. */
+  readonly #uneven = new Map<number, number>();
   readonly #headStarts: HeadStarts;
   #hasWatched = false;
   #longIdle: Experiment | undefined;
@@ -95,7 +96,7 @@ export class Learner {
     if (drained && this.#addTimers(drained, idle)) return this.learn(write, drained);
     const second = await this.#repeat(first, idle, mayBeLate);
     if (!this.#isRepeated(second) && (await this.#findFreshCopy(write))) return this.learn(write, drained);
-    if (this.#hasUnevenJobs(first, second)) return this.learn(write, drained);
+    if (this.#areUneven(first, second)) return this.learn(write, drained);
     const normal = new NormalOutcome(experiments.setting, [first, second], [idle]);
     // The job of a rare schedule has fallen into the first repeat by chance.
     const lacksJob = unservedIn(alone, second).some(({ isJob }) => isJob);
@@ -119,15 +120,17 @@ export class Learner {
       : message('resilience.write.untested.ignored', { names: listOf(this.#changedBy(repeat.write)) });
   }
 
-  /** Whether the write should be learned again, because its job has done less in one of the repeats. */
-  #hasUnevenJobs(first: Experiment, second: Experiment): boolean {
+  /** Whether the write should be learned again, because its job has done less in one of the repeats, or a call had another form. */
+  #areUneven(first: Experiment, second: Experiment): boolean {
     const { gates, setting, late } = this.#context.bench;
     const isOwn = (call: ExperimentCall): boolean =>
-      !gates.background.has(callKey(call)) && !late.polls.has(callKey(call)) && !setting.keyStores.includes(call.to);
-    if (!hasShorterJob(first, second, isOwn) && !hasShorterJob(second, first, isOwn)) return false;
-    const count = (this.#unevenJobs.get(first.write) ?? 0) + 1;
-    this.#unevenJobs.set(first.write, count);
-    return count <= UNEVEN_JOBS_MAX;
+      !gates.background.has(callKey(call)) && !late.polls.has(callKey(call));
+    const isWork = (call: ExperimentCall): boolean => isOwn(call) && !setting.keyStores.includes(call.to);
+    const isShorter = hasShorterJob(first, second, isWork) || hasShorterJob(second, first, isWork);
+    if (!isShorter && !hasRespelledCall(first, second, isOwn)) return false;
+    const count = (this.#uneven.get(first.write) ?? 0) + 1;
+    this.#uneven.set(first.write, count);
+    return count <= UNEVEN_MAX;
   }
 
   /** From now on, learning the write waits for these calls. */

@@ -2,7 +2,7 @@
 import { edgeOf, type ServiceEdge } from '#core/compose/resilience/edge.ts';
 import { Values } from '#core/compose/resilience/experiments/encode.ts';
 import { valueTextsOf } from '#core/compose/resilience/experiments/difference-rows.ts';
-import { message } from '#core/compose/resilience/message.ts';
+import { message, type ResilienceMessage } from '#core/compose/resilience/message.ts';
 import type { EventOf, RecordedEvent } from '#core/compose/resilience/recording/events.ts';
 import type { ExperimentCall, WriteFault } from '#core/compose/resilience/recording/experiment-events.ts';
 import type { ResilienceReport } from '#core/compose/resilience/result/report.ts';
@@ -92,11 +92,17 @@ export async function runExperiments(
   } finally {
     closing.abort();
   }
-  for (const service of new Set(site.services.exits.map((exit) => exit.service)))
-    record({ type: 'note', atMs: Date.now(), note: message('resilience.write.exited', { service }) });
+  for (const note of closingNotesOf(site, signal.aborted)) record({ type: 'note', atMs: Date.now(), note });
   record({ type: 'ended', atMs: Date.now(), end: signal.aborted ? 'stopped' : 'complete', leftWorking: null });
   return assessment;
 }
+
+const closingNotesOf = ({ services }: Site, isStopped: boolean): ResilienceMessage[] => [
+  ...[...new Set(services.exits.map((exit) => exit.service))].map((service) =>
+    message('resilience.write.exited', { service }),
+  ),
+  ...(isStopped ? [message('resilience.note.stopped')] : []),
+];
 
 /** Watches the idle project, to learn the calls that it makes by itself. */
 async function watchIdle(

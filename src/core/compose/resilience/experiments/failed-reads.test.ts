@@ -79,6 +79,7 @@ test('a clean failure is right, and so is a retry that counts its attempts', () 
 
 test('a job must not give up after one failed read', () => {
   expect(kindOf(withOrder({ country: 'failed' }), { job: JOB })).toBe('lost-work');
+  expect(kindOf(withOrder({ country: 'failed', cents: 0 }), { job: JOB })).toBe('lost-work');
 });
 
 test('a mail just before a failed read may come twice', () => {

@@ -4,7 +4,7 @@ import type { Experiment, ExperimentPlan } from '../recording/experiment-events.
 import type { Difference } from './differences.ts';
 import { isJobRow, isOtherState, judgeSingle, split, type Judgement } from './judge.ts';
 import { callKey, isWrite, type NormalOutcome, type UsualCall } from './normal-outcome.ts';
-import { tableOf } from './encode.ts';
+import { placeOf, tableOf } from './encode.ts';
 import { at, endsTransaction, meetsJob, occurrencesOf, opensTransaction } from './points.ts';
 
 type Action = NonNullable<ExperimentPlan['action']>;
@@ -115,8 +115,11 @@ export function judgeFailedRead(normal: NormalOutcome, experiment: Experiment): 
   const usual = judgeSingle(normal, experiment);
   const { action } = experiment;
   if (!action || action.isInRepeat || !goesOnWithoutRead(normal, experiment)) return usual;
+  // The row of a job that has failed says so, and its progress of zero is no fallback.
+  const failed = meetsJob(normal, experiment) ? usual.differences.filter(isOtherState).map(placeOf) : [];
   const isDamage = (one: Difference): boolean => {
-    if (normal.isQueue(one.store) || isJobRow(normal, one) || isOtherState(one)) return false;
+    if (normal.isQueue(one.store) || isJobRow(normal, one) || isOtherState(one) || failed.includes(placeOf(one)))
+      return false;
     if (one.type === 'extra') return one.op === 'delete' || one.table === tableOf(action.point);
     if (one.type !== 'value' || one.column === undefined) return false;
     return one.op === 'update' || one.seen?.isZero === true || isKeyName(one.column);

@@ -3,7 +3,7 @@ import type { Experiment } from '../recording/experiment-events.ts';
 import { sharedRowsOf, tableOf } from './encode.ts';
 import type { Experiments } from './experiments.ts';
 import { goesOnWithoutRead } from './failed-reads.ts';
-import { unservedIn } from './judge.ts';
+import { isOtherState, unservedIn } from './judge.ts';
 import { lastingCallIn } from './lasting-calls.ts';
 import { callKey, isWrite } from './normal-outcome.ts';
 import { endsTransaction, isRace } from './points.ts';
@@ -57,7 +57,16 @@ function raceRemedyOf(experiments: Experiments, experiment: Experiment, { reques
   // Neither saw the other's row, which no constraint prevents.
   if (differences.some(({ type }) => type === 'missing') && !canTakeTurns(experiments, experiment)) return 'apart';
   const deletes = normal.effect.some(({ op, store }) => op === 'delete' && !normal.isQueue(store));
-  if (deletes || differences.some(({ op }) => op === 'update') || normal.effect.every(({ op }) => op !== 'insert'))
+  // No unique constraint keeps two requests from making one transition.
+  const setsState = normal.effect.some(
+    ({ op, cells }) => op === 'update' && Object.values(cells).some(({ isLabel }) => isLabel),
+  );
+  if (
+    deletes ||
+    setsState ||
+    differences.some(({ op }) => op === 'update') ||
+    normal.effect.every(({ op }) => op !== 'insert')
+  )
     return canTakeTurns(experiments, experiment) ? 'update' : 'apart';
   // Two prepared clients, of which only one fits. No unique constraint limits a count.
   const isFull = experiments.referencesOf(experiment).some(({ responses }) => responses[1]?.isAcknowledged === false);
@@ -71,7 +80,7 @@ export function remedyOf(experiments: Experiments, experiment: Experiment, sight
   if (trigger) return trigger === 'delay' ? 'commit' : trigger;
   if (kind === 'race') return raceRemedyOf(experiments, experiment, sighting);
   if (kind === 'repeated-write' && isInJob) return 'step';
-  if (goesOnWithoutRead(normal, experiment)) return 'fallback';
+  if (goesOnWithoutRead(normal, experiment) && !(isInJob && differences.some(isOtherState))) return 'fallback';
   if (kind === 'repeated-write') return !action || (sent.length > 1 && !isRace(experiment)) ? 'delivery' : 'retry';
   const isInMemoryOf = (service?: string): boolean =>
     normal.calls.some(({ from, isJob }) => !isJob && from === service) && !storesJob(experiments, write, service);

@@ -2,7 +2,15 @@
 import { expect, test } from 'vitest';
 import { at, call, inserted, Notes, updated } from './experiments.testing.ts';
 import { hasJobs } from './points.ts';
-import { hasShorterJob, hasStrayCalls, mayBeTimer, recurringCalls, timersBeside, timersIn } from './stray-calls.ts';
+import {
+  hasRespelledCall,
+  hasShorterJob,
+  hasStrayCalls,
+  mayBeTimer,
+  recurringCalls,
+  timersBeside,
+  timersIn,
+} from './stray-calls.ts';
 
 const WRITES = ['POST /a', 'POST /b'].map((request) => ({ request, appended: [] }));
 const job = (command: string) => call(command, { from: 'worker', isJob: true });
@@ -97,4 +105,14 @@ test.each([
   const repeatOf = (commands: string[]) =>
     new Notes(WRITES).run({ write: 0, sent: [0] }, { ...PLAIN, calls: commands.map(job) });
   expect(hasShorterJob(repeatOf(poorer), repeatOf(fuller), ({ command }) => command !== 'SELECT jobs')).toBe(expected);
+});
+
+test.each([
+  [['EVAL'], ['EVALSHA'], true],
+  [['EVALSHA'], ['EVALSHA'], false],
+  [['SET', 'EVALSHA'], ['EVALSHA'], false],
+])('whether repeats with %j and %j spell one call differently', (first, second, expected) => {
+  const repeat = (commands: string[]) =>
+    new Notes(WRITES).run({ write: 0, sent: [0] }, { rows: [], calls: commands.map((one) => call(one)) });
+  expect(hasRespelledCall(repeat(first), repeat(second), () => true)).toBe(expected);
 });

@@ -1,4 +1,5 @@
 /** Notices background work that is too slow to show in a short idle period, such as a cleanup every 5 s. Pure. */
+import { edgeText } from '../edge.ts';
 import type { Experiment, ExperimentCall } from '../recording/experiment-events.ts';
 import { placeOf, tableOf } from './encode.ts';
 import { callKey, isWrite, type NormalOutcome } from './normal-outcome.ts';
@@ -68,6 +69,23 @@ export function hasShorterJob(
   const keys = new Set(poorer.calls.map(callKey));
   const hasRun = made.some((call) => !endsTransaction(call) && all.some((one) => callKey(one) === callKey(call)));
   return hasRun && all.some((call) => isWrite(call) && !keys.has(callKey(call)));
+}
+
+/**
+ * Whether each repeat has a write to the same service that the other lacks. A client may spell a call differently on a new
+ * connection, as with `EVAL` for `EVALSHA`. Neither would count as usual, and no fault would meet it.
+ */
+export function hasRespelledCall(
+  first: Experiment,
+  second: Experiment,
+  isOwn: (call: ExperimentCall) => boolean,
+): boolean {
+  const edgesOnlyIn = (one: Experiment, other: Experiment): string[] => {
+    const keys = new Set(other.calls.map(callKey));
+    return one.calls.filter((call) => isWrite(call) && isOwn(call) && !keys.has(callKey(call))).map(edgeText);
+  };
+  const dropped = edgesOnlyIn(first, second);
+  return edgesOnlyIn(second, first).some((edge) => dropped.includes(edge));
 }
 
 /** The tables that the request writes itself. Its job may poll them, so nothing there is taken for a timer. */

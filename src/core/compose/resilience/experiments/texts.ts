@@ -38,6 +38,11 @@ const findings: Texts = {
     '{request} modifie {places} plusieurs fois',
     '{request} cambia {places} más de una vez',
   ],
+  'resilience.write.seen.repeated-job': [
+    'The job of {request} changes {places} more than once',
+    'La tâche de {request} modifie {places} plus d’une fois',
+    'La tarea de {request} cambia {places} más de una vez',
+  ],
   'resilience.write.seen.fallback': [
     '{request} responds with {status} although a read has failed, and leaves wrong data in {places}',
     '{request} répond {status} alors qu’une lecture a échoué, et laisse des données fausses dans {places}',

@@ -228,8 +228,8 @@ function weaknessOf(experiments: Experiments, experiment: Recorded, cause: Cause
   const requests = requestsOf(experiments, experiment);
   const [differs, succeeds] = requests.length === 1 ? (['twice', 'both-twice'] as const) : (['pair', 'both'] as const);
   const race = wrong.length > 0 ? differs : experiments.isLast(write) ? 'limit' : succeeds;
-  const variant =
-    cause.trigger === 'delay' ? 'lost-work' : (cause.trigger ?? (cause.kind === 'race' ? race : cause.kind));
+  const kind = cause.kind === 'repeated-write' && cause.isInJob ? 'repeated-job' : cause.kind;
+  const variant = cause.trigger === 'delay' ? 'lost-work' : (cause.trigger ?? (kind === 'race' ? race : kind));
   const said = message(`resilience.write.seen.${variant}`, {
     request: requests[0] ?? '',
     other: requests.at(-1) ?? '',
