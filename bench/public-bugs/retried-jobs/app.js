@@ -17,17 +17,30 @@ async function payNext() {
   );
 }
 
+async function sweep() {
+  for (const { job } of await db('retries'))
+    await store('notices', job).then(() => db('retries').where({ job }).delete());
+}
+
 if (process.argv[2] === 'worker') {
   new Worker('credits', ({ id }) => store('credits', id), { connection }).on('error', console.error);
   void every(300, payNext);
+  void every(15_000, sweep);
 } else {
   const defaultJobOptions = { attempts: 5, backoff: 3_000, removeOnComplete: true };
   const queue = new Queue('credits', { connection, defaultJobOptions }).on('error', console.error);
   route('post', '/credits', () => queue.add('credit', {}, { jobId: randomUUID() }).then(() => ({})));
   route('post', '/payouts', () => add(db, 'jobs', { run_at: db.fn.now() }));
+  // Correct in both: a notice that cannot be stored is left to a later sweep.
+  route('post', '/notices', async () => {
+    const job = randomUUID();
+    await store('notices', job).catch(() => store('retries', job));
+    return {};
+  });
   const columns = `id serial primary key, job text ${isFixed ? 'unique' : ''}`;
   void start(
     'create table if not exists jobs (id serial primary key, run_at timestamptz)',
+    ...['notices', 'retries'].map((name) => `create table if not exists ${name} (id serial, job text primary key)`),
     ...['credits', 'payouts'].map((name) => `create table if not exists ${name} (${columns})`),
   );
 }

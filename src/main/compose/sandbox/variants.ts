@@ -90,7 +90,7 @@ export function* withOtherChoices(context: Context, write: number): Generator<nu
   const earlier = stepsBefore(template).map(({ captured }) => captured);
   for (const chosen of otherChoices(template.captured, earlier).slice(0, CHOICES_MAX)) {
     const captured = fillTemplate({ ...template, captured: chosen }, (source) => source.captured.response);
-    if (captured) yield derive(context, write, requestOf(captured), writes.stateOf(write), { setup: 'records' });
+    if (captured) yield derive(context, write, requestOf(captured), writes.stateOf(write), { setup: 'choice' });
   }
 }
 

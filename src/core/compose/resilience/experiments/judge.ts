@@ -151,7 +151,8 @@ export function judgeSingle(normal: NormalOutcome, experiment: Experiment): Judg
   const surplus = differences.filter(
     (one) => (isOnlyMore || isSurplus(one) || isCounter(one)) && !(one.op !== 'call' && isIn(halfway, one)),
   );
-  if (surplus.length > 0) return { kind: 'repeated-write', differences: surplus, remarks };
+  if (surplus.length > 0)
+    return { kind: 'repeated-write', ...split([...differences, ...remarks], (one) => surplus.includes(one)) };
   if (differences.length === 0) return { kind: null, differences: [], remarks };
   // A session that begins with the request is no part of what the request was sent for.
   const sessions = new Set(expected.changes.filter(({ isSession }) => isSession).map(placeOf));

@@ -76,18 +76,27 @@ test.each([
   ['WORK WAIT WAIT', 'WORK WAIT'],
   ['WORK ACK WAIT TAKE WORK ACK', 'WORK ACK WAIT TAKE WORK ACK'],
 ])('of a worker’s calls %s, its job has %s', (seen, own) => {
-  const jobs = seen
-    .split(' ')
-    .map((command) =>
-      call(command, {
-        from: 'worker',
-        to: /WORK|SELECT/.test(command) ? 'db' : 'redis',
-        isJob: true,
-        ...(command === 'WAIT' && { isBlocking: true }),
-      }),
-    );
+  const jobs = seen.split(' ').map((command) =>
+    call(command, {
+      from: 'worker',
+      to: /WORK|SELECT/.test(command) ? 'db' : 'redis',
+      isJob: true,
+      ...(command === 'WAIT' && { isBlocking: true }),
+    }),
+  );
   const { calls } = newNotes()
     .learn(0, { rows, calls: [call('LPUSH', { to: 'redis' }), ...jobs] })
     .experiments.normalOf(0);
   expect(calls.map(({ command }) => command).join(' ')).toBe(`LPUSH ${own}`);
+});
+
+test.each([
+  ['nothing', [], 3_000],
+  ['a row in a table of its own', [inserted('retries', { id: 1 })], 100_000],
+  ['a second row in a table that it always uses', [inserted('orders', { id: 2 })], 100_000],
+])('a success that has stored %s in place of a step', (_, more, waitMs) => {
+  const notes = newNotes().learn(0, { rows: [...rows, inserted('items', { id: 1 })], calls: [order, item] });
+  const cut = notes.run({ write: 0, sent: [0], action: at('cut-before', item) }, { rows: [...rows, ...more] });
+  const circumstances = { arrivalMs: undefined, hasWaited: false, isKnown: false, slowestRecoveryMs: 0 };
+  expect(patienceMs(notes.experiments.normalOf(0), cut, notes.experiments.judge(cut), circumstances)).toBe(waitMs);
 });

@@ -1,7 +1,8 @@
 /** How long an experiment waits for further changes, counted from its last response. Pure. */
 import type { Experiment, ExperimentCall } from '../recording/experiment-events.ts';
+import type { Difference } from './differences.ts';
 import { placeOf } from './encode.ts';
-import { unservedIn, type Judgement } from './judge.ts';
+import { isOtherState, unservedIn, type Judgement } from './judge.ts';
 import { holdsTime } from './left-locks.ts';
 import { callKey, isWrite, type NormalOutcome } from './normal-outcome.ts';
 import { comparesReads, hasJobs, isFaulted, isRace, meetsJob, occurrencesOf } from './points.ts';
@@ -96,6 +97,25 @@ const mayHaveStoredJob = (normal: NormalOutcome, { changes }: Experiment): boole
 const hasQueuedJob = ({ jobTables }: NormalOutcome, { changes }: Experiment): boolean =>
   changes.some((change) => change.op === 'insert' && jobTables.has(placeOf(change)));
 
+/** Whether a request has succeeded without one of its steps, and has stored something in its place. That may be a job which makes up for it. */
+function mayHaveDeferred(normal: NormalOutcome, { responses, calls }: Experiment, all: readonly Difference[]): boolean {
+  const usual = new Set(normal.calls.map(callKey));
+  // The keys of a busy queue come and go by themselves.
+  const isDeliberate = ({ store }: Difference): boolean =>
+    !normal.setting.keyStores.includes(store) ||
+    calls.some((call) => call.to === store && isWrite(call) && !call.isJob && !usual.has(callKey(call)));
+  return (
+    responses[0]?.isAcknowledged === true &&
+    all.some(({ type, store }) => type === 'missing' && !normal.isQueue(store)) &&
+    all.some(
+      (one) =>
+        (isOtherState(one) ||
+          (one.type === 'extra' && (one.op === 'insert' || (one.op === 'update' && one.seen?.isLabel)))) &&
+        isDeliberate(one),
+    )
+  );
+}
+
 export const endsProcess = ({ action, hasCrashed }: Experiment): boolean => hasCrashed ?? action?.type === 'kill';
 
 /** Equal for two experiments that have left their work in the same places and states, so that it will go on alike. */
@@ -143,6 +163,7 @@ export function patienceMs(
     return kind === null ? usualMs : settledMs + (lacksJobs(() => normal, experiment) ? SUSPICION_MS : 0);
   // Some applications clear a cache once more after a delay.
   if (comparesReads(experiment)) return (kind ?? doubt) ? settledMs + SUSPICION_MS : 0;
+  if (kind !== null && !hasWaited && mayHaveDeferred(normal, experiment, [...differences, ...remarks])) return longMs;
   if (kind === 'repeated-write') return Math.max(usualMs, SETTLE_MS);
   if (kind !== null) {
     const hasTraces = [...differences, ...remarks].some(({ type }) => type !== 'missing');

@@ -18,6 +18,11 @@ export const setupTexts: Record<`resilience.write.setup.${Setup}`, Text> = {
     'Elles portent sur des enregistrements différents',
     'Afectan a registros distintos',
   ],
+  'resilience.write.setup.choice': [
+    'One of them has another id than in the smoke test',
+    'L’une d’elles porte un autre identifiant que dans le test',
+    'Una de ellas lleva un identificador distinto del de la prueba',
+  ],
   'resilience.write.setup.same-record': [
     'They concern the same record',
     'Elles portent sur le même enregistrement',

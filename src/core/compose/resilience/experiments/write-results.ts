@@ -7,7 +7,7 @@ import { conditionsOf, coverageOf, requestsOf } from './conditions.ts';
 import { columnOf, type Difference } from './differences.ts';
 import { placeOf } from './encode.ts';
 import { planKey, type Experiments, type Recorded } from './experiments.ts';
-import { isSurplus } from './judge.ts';
+import { isSurplus, scopeOf } from './judge.ts';
 import { isWrite, type NormalOutcome } from './normal-outcome.ts';
 import { comparesReads, isRace, meetsOutcome } from './points.ts';
 import { remedyOf } from './remedy.ts';
@@ -212,6 +212,18 @@ function whenOf(experiments: Experiments, { write, action, sent }: Experiment): 
   });
 }
 
+/** What a failed request has left. If that is only some columns, such as a counter, their table would not show the damage. */
+function keptIn(normal: NormalOutcome, { changes }: Experiment, wrong: readonly string[]): string[] {
+  const left = normal.compared(changes).filter(({ store }) => !normal.isQueue(store));
+  const [intact, usual] = [changesOf(normal).filter((place) => !wrong.includes(place)), scopeOf(normal.effect)];
+  if (left.some(({ op }) => op !== 'update')) return intact;
+  const columns = [...scopeOf(left)];
+  return [
+    ...columns.filter((name) => usual.has(name)),
+    ...intact.filter((place) => !left.map(placeOf).includes(place)),
+  ];
+}
+
 function weaknessOf(experiments: Experiments, experiment: Recorded, cause: Cause, runMs: number): WriteWeakness {
   const { write, action, responses, waitedMs, startMs } = experiment;
   const normal = experiments.normalOf(write);
@@ -236,7 +248,7 @@ function weaknessOf(experiments: Experiments, experiment: Recorded, cause: Cause
     status: responses.map(({ status }) => status ?? '–').join(', '),
     places: listOf(wrong) || 'none',
     ...(shown && { reads: listOf(shown.map(placeOf)) }),
-    kept: listOf(logs ?? changesOf(normal).filter((place) => !wrong.includes(place))) || 'none',
+    kept: listOf(logs ?? keptIn(normal, experiment, wrong)) || 'none',
     time: formatRoundedMs(waitedMs),
   });
   const failed = experiment.sent.filter((_, index) => !responses[index]?.isAcknowledged);

@@ -93,6 +93,9 @@ export type SandboxSummary = {
 
 export const isExcluded = ({ reason }: WriteRow): boolean => reason?.text === 'resilience.write.untested.excluded';
 
+/** A number tells the rows of equal labels apart. */
+export const withoutNumber = (request: string): string => request.replace(/ \(\d+\)$/, '');
+
 export const valueKey = (runMs: number, id: number): string => `${runMs}.v${id}`;
 
 /** A failed request's half and an acknowledged request's loss are two sides of one missing transaction. */

@@ -1,5 +1,6 @@
 /** The labelled rows of a finding in English, which the terminal, Markdown and HTML share. Pure. */
 import { inEnglish } from '../../../shared/texts.ts';
+import { withoutNumber } from '../experiments/write-row.ts';
 import { isService } from '../edge.ts';
 import { differenceRows } from '../experiments/difference-rows.ts';
 import type { LogLine, LogTexts } from '../logs/circumstances.ts';
@@ -102,8 +103,7 @@ function ignoreOptions(names: readonly string[]): string[] {
 export function checkOptions(report: ResilienceReport, findings: readonly Finding[]): string {
   const [{ writes } = {}] = findings;
   // A path comes from the application, and must not reach a shell with special characters.
-  const optionFor = (request: string): string =>
-    `--write "${request.replace(/ \(\d+\)$/, '').replaceAll(/["$`\\!%]/g, '*')}"`;
+  const optionFor = (request: string): string => `--write "${withoutNumber(request).replaceAll(/["$`\\!%]/g, '*')}"`;
   if (writes) return `${[...new Set(writes.requests.map(optionFor))].join(' ')} --faults ${writes.faults.join(',')}`;
   const { edges, faults } = checksToRepeat(
     report,

@@ -14,6 +14,7 @@ export const SETUPS = [
   'last-item',
   'users',
   'records',
+  'choice',
   'same-record',
   'swapped',
   'texts',

@@ -4,7 +4,7 @@ import { columnOf } from '../experiments/differences.ts';
 import { placeOf } from '../experiments/encode.ts';
 import { endsTransaction } from '../experiments/points.ts';
 import { listOf } from '../experiments/write-results.ts';
-import { familyOf, isSameCause, type WriteRow, type WriteWeakness } from '../experiments/write-row.ts';
+import { familyOf, isSameCause, withoutNumber, type WriteRow, type WriteWeakness } from '../experiments/write-row.ts';
 import { message } from '../message.ts';
 import { WRITE_FAULTS, type WriteFault } from '../recording/experiment-events.ts';
 import type { Finding } from './finding.ts';
@@ -64,8 +64,11 @@ const sharesOperation = (a: Sighting, b: Sighting): boolean =>
       b.differences.some((other) => other.op === one.op && placeOf(other) === placeOf(one)),
   );
 
+/** The rows of one route share its code. */
+const routesOf = ({ requests }: Sighting): string => String(requests.map(withoutNumber).toSorted());
+
 function isSameDamage(a: Sighting, b: Sighting): boolean {
-  const isSameWrite = String(a.requests.toSorted()) === String(b.requests.toSorted());
+  const isSameWrite = routesOf(a) === routesOf(b);
   return isSameCause(a, b, isSameWrite) && (isSameWrite || sharesOperation(a, b));
 }
 

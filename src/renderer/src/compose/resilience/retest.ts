@@ -3,6 +3,7 @@ import type { ResilienceRun, ResilienceStart } from '#contract/resilience-schema
 import { connectionKey, isService, type ServiceEdge } from '#core/compose/resilience/edge.ts';
 import { raceKey } from '#core/compose/resilience/claims/race.ts';
 import type { Weakness } from '#core/compose/resilience/claims/cell.ts';
+import { withoutNumber } from '#core/compose/resilience/experiments/write-row.ts';
 import type { AnyFault } from '#core/compose/resilience/recording/events.ts';
 import type { Finding } from '#core/compose/resilience/result/finding.ts';
 import { retestedWrites } from '#core/compose/resilience/result/write-retest.ts';
@@ -43,7 +44,7 @@ export function writeRetestOf(
   known: readonly string[],
 ): Checks {
   // The number that tells equal labels apart is no part of a pattern.
-  const writes = requests.map((one) => one.replace(/ \(\d+\)$/, ''));
+  const writes = requests.map(withoutNumber);
   const canName = requests.every((one) => known.includes(one)) && writes.every(isWritePattern);
   return { faults: [], only: [], sandbox: { faults, writes: canName ? [...new Set(writes)] : [] } };
 }
