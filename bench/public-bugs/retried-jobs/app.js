@@ -31,7 +31,7 @@ if (process.argv[2] === 'worker') {
   const queue = new Queue('credits', { connection, defaultJobOptions }).on('error', console.error);
   route('post', '/credits', () => queue.add('credit', {}, { jobId: randomUUID() }).then(() => ({})));
   route('post', '/payouts', () => add(db, 'jobs', { run_at: db.fn.now() }));
-  // Correct in both: a notice that cannot be stored is left to a later sweep.
+  // A notice that cannot be stored is left to a later sweep.
   route('post', '/notices', async () => {
     const job = randomUUID();
     await store('notices', job).catch(() => store('retries', job));
@@ -40,7 +40,6 @@ if (process.argv[2] === 'worker') {
   const columns = `id serial primary key, job text ${isFixed ? 'unique' : ''}`;
   void start(
     'create table if not exists jobs (id serial primary key, run_at timestamptz)',
-    ...['notices', 'retries'].map((name) => `create table if not exists ${name} (id serial, job text primary key)`),
-    ...['credits', 'payouts'].map((name) => `create table if not exists ${name} (${columns})`),
+    ...['credits', 'payouts', 'notices', 'retries'].map((name) => `create table if not exists ${name} (${columns})`),
   );
 }

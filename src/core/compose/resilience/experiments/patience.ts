@@ -141,8 +141,8 @@ export function tracesOf(experiment: Experiment): string {
  * right. `recovered` has cut the same call before it was served, and has ended right.
  */
 export function backoffMs(normal: NormalOutcome, experiment: Experiment, recovered: Experiment): number {
-  const isRetried = (one: Experiment): boolean => occurrencesOf(one) > occurrencesOf(one, normal.calls);
-  return isRetried(recovered) && !isRetried(experiment) ? Math.min(ARRIVAL_MS, JITTER * recovered.lateMs) : 0;
+  const isRetried = occurrencesOf(experiment) > occurrencesOf(experiment, normal.calls);
+  return isRetried ? 0 : Math.min(ARRIVAL_MS, JITTER * recovered.lateMs);
 }
 
 export function patienceMs(

@@ -1,8 +1,8 @@
 /** The labelled rows of a finding in English, which the terminal, Markdown and HTML share. Pure. */
 import { inEnglish } from '../../../shared/texts.ts';
-import { withoutNumber } from '../experiments/write-row.ts';
 import { isService } from '../edge.ts';
 import { differenceRows } from '../experiments/difference-rows.ts';
+import { withoutNumber } from '../experiments/write-row.ts';
 import type { LogLine, LogTexts } from '../logs/circumstances.ts';
 import { culpritOf } from '../result/causes.ts';
 import { checksToRepeat } from '../result/comparison.ts';
