@@ -299,7 +299,7 @@ export class Tester {
         draft.isInForce && (wait !== 'none' || draft.lateMs > 0)
           ? patienceMs(normal, draft, judgement, circumstances)
           : 0;
-      const retryMs = recovered && !wasWrong ? backoffMs(normal, draft, recovered) : 0;
+      const retryMs = recovered && !wasWrong ? backoffMs(normal, draft, recovered, arrivalMs) : 0;
       return Math.max(lastMs, retryMs, isRace(plan) ? this.#jobsMs(plan) : 0);
     };
     const experiment = await this.#perform(plan, patience, this.#jobsMs(plan));

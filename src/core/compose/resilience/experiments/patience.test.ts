@@ -34,12 +34,14 @@ test('a queued job is awaited, although its table is not compared', () => {
   const [calls, take] = [[order, item, call('INSERT jobs')], call('DELETE jobs', { from: 'worker', isJob: true })];
   const [whole, job] = [[...rows, inserted('items', { id: 1 })], inserted('jobs', { id: 1 })];
   const notes = newNotes().learn(0, { rows: whole, calls: [...calls, take] }, { rows: [...whole, job], calls });
-  const waits = [[...rows, job], rows].map((left) => {
+  const waits = [[...rows, job], rows].flatMap((left) => {
     const cut = notes.run({ write: 0, sent: [0], action: at('cut-before', item) }, { rows: left, calls });
-    const circumstances = { arrivalMs: undefined, hasWaited: false, isKnown: false, slowestRecoveryMs: 0 };
-    return patienceMs(notes.experiments.normalOf(0), cut, notes.experiments.judge(cut), circumstances);
+    const circumstances = { arrivalMs: undefined, isKnown: false, slowestRecoveryMs: 14_000 };
+    return [false, true].map((hasWaited) =>
+      patienceMs(notes.experiments.normalOf(0), cut, notes.experiments.judge(cut), { ...circumstances, hasWaited }),
+    );
   });
-  expect(waits).toEqual([100_000, 3_000]);
+  expect(waits).toEqual([100_000, 21_000, 3_000, 3_000]);
 });
 
 test('a worker is killed before it acknowledges its job, which is then awaited although the worker polls again', () => {
@@ -99,4 +101,15 @@ test.each([
   const cut = notes.run({ write: 0, sent: [0], action: at('cut-before', item) }, { rows: [...rows, ...more] });
   const circumstances = { arrivalMs: undefined, hasWaited: false, isKnown: false, slowestRecoveryMs: 0 };
   expect(patienceMs(notes.experiments.normalOf(0), cut, notes.experiments.judge(cut), circumstances)).toBe(waitMs);
+});
+
+test('a lost response is watched until the sweep has taken its row', () => {
+  const notes = newNotes().learn(0, { rows, calls: [order] });
+  const plan = { write: 0, sent: [0], action: at('cut-after', order) };
+  const swept = notes.run(plan, { rows, calls: [order, call('DELETE retries', { isJob: true })] });
+  const waits = ['retries', 'errors'].map((table) => {
+    const cut = notes.run(plan, { rows: [...rows, inserted(table, { id: 1 })], calls: [order] });
+    return backoffMs(notes.experiments.normalOf(0), cut, swept);
+  });
+  expect(waits).toEqual([100_000, 0]);
 });

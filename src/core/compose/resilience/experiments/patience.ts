@@ -1,7 +1,7 @@
 /** How long an experiment waits for further changes, counted from its last response. Pure. */
-import type { Experiment, ExperimentCall } from '../recording/experiment-events.ts';
+import type { Change, Experiment, ExperimentCall } from '../recording/experiment-events.ts';
 import type { Difference } from './differences.ts';
-import { placeOf } from './encode.ts';
+import { placeOf, tableOf } from './encode.ts';
 import { isOtherState, unservedIn, type Judgement } from './judge.ts';
 import { holdsTime } from './left-locks.ts';
 import { callKey, isWrite, type NormalOutcome } from './normal-outcome.ts';
@@ -140,9 +140,19 @@ export function tracesOf(experiment: Experiment): string {
  * A caller cannot tell a lost response from a lost call, so it retries both after the same backoff. Until then, the outcome looks
  * right. `recovered` has cut the same call before it was served, and has ended right.
  */
-export function backoffMs(normal: NormalOutcome, experiment: Experiment, recovered: Experiment): number {
-  const isRetried = occurrencesOf(experiment) > occurrencesOf(experiment, normal.calls);
-  return isRetried ? 0 : Math.min(ARRIVAL_MS, JITTER * recovered.lateMs);
+export function backoffMs(
+  normal: NormalOutcome,
+  experiment: Experiment,
+  recovered: Experiment,
+  longMs = ARRIVAL_MS,
+): number {
+  if (occurrencesOf(experiment) > occurrencesOf(experiment, normal.calls)) return 0;
+  // A sweep may have come early by chance, so a row that the recovery has taken away is awaited.
+  const isWaiting = (row: Change): boolean =>
+    row.op === 'insert' &&
+    recovered.calls.some((call) => call.isJob && isWrite(call) && tableOf(call) === row.table) &&
+    [...normal.effect, ...recovered.changes].every((other) => placeOf(other) !== placeOf(row));
+  return experiment.changes.some(isWaiting) ? longMs : Math.min(longMs, JITTER * recovered.lateMs);
 }
 
 export function patienceMs(
@@ -155,7 +165,7 @@ export function patienceMs(
   const isKill = endsProcess(experiment);
   const longMs = arrivalMs ?? ARRIVAL_MS;
   const settledMs = Math.max(SETTLE_MS, jobsEndMs(normal, experiment));
-  const briefMs = Math.max(settledMs, Math.min(SUSPICION_MS, 1.5 * slowestRecoveryMs));
+  const briefMs = Math.max(settledMs, Math.min(SUSPICION_MS, JITTER * slowestRecoveryMs));
   // Nothing can tell how old a lock is that holds no time.
   if (experiment.action?.isRetried && !experiment.responses[1]?.isAcknowledged && (kind ?? doubt))
     return hasWaited ? briefMs : experiment.changes.some(holdsTime) ? longMs : (arrivalMs ?? RETRY_MS);
@@ -167,8 +177,9 @@ export function patienceMs(
   if (kind === 'repeated-write') return Math.max(usualMs, SETTLE_MS);
   if (kind !== null) {
     const hasTraces = [...differences, ...remarks].some(({ type }) => type !== 'missing');
+    // A repeat must not confirm a loss that its job has yet to repair.
+    if (hasQueuedJob(normal, experiment)) return hasWaited ? Math.max(briefMs, JITTER * slowestRecoveryMs) : longMs;
     if (hasWaited) return briefMs;
-    if (hasQueuedJob(normal, experiment)) return longMs;
     if (hasJobs(normal) && (hasTraces || usesBroker(normal) || (isKill && mayHaveStoredJob(normal, experiment))))
       return longMs;
     return isKnown ? briefMs : (arrivalMs ?? Math.max(briefMs, meetsJob(normal, experiment) ? RETRY_MS : SUSPICION_MS));
