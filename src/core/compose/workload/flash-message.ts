@@ -12,3 +12,13 @@ export function flashMessageOf(location: string, page: string, again: string): s
   );
   return [...new Set([...query, ...piecesOf(page).filter((piece) => !lasting.has(piece))])];
 }
+
+/** "Order undefined placed" still claims the success of "Order 17 placed", and so does "Order placed". */
+export function saysTheSame(piece: string, usual: string): boolean {
+  const [words, expected] = [piece.split(/\s+/), usual.split(/\s+/)];
+  const fixed = expected.filter((word) => word !== '0');
+  if (fixed.length === 0) return piece === usual;
+  const fillsGaps =
+    words.length === expected.length && expected.every((word, at) => word === '0' || word === words[at]);
+  return fillsGaps || words.join(' ') === fixed.join(' ');
+}

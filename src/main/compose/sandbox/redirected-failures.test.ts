@@ -14,6 +14,8 @@ test.each([
   ['another message', ['Failed', 'Saved', 'Saved', 'Failed'], false],
   ['a message where there is usually none', ['Failed', '', '', 'Failed'], false],
   ['the usual message', ['Saved', 'Saved', 'Saved'], true],
+  ['the usual message without its id', ['Order null placed,Order placed', 'Order 0 placed', 'Order 0 placed'], true],
+  ['a denial beside that id', ['Order 0 not placed', 'Order 0 placed', 'Order 0 placed', 'Order 0 not placed'], false],
   ['no message', [''], true],
   ['the message of an earlier experiment', ['Failed,Saved', 'Saved', 'Saved', 'Saved'], true],
   ['a text that varies by itself', ['Tip A', 'Tip B', 'Tip C'], true],

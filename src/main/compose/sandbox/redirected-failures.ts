@@ -1,6 +1,7 @@
 /** Recognizes a failure whose redirect looks like that of a success, by the message on the next page. */
 import { isDeepStrictEqual } from 'node:util';
 import type { Experiment, ExperimentPlan } from '#core/compose/resilience/recording/experiment-events.ts';
+import { saysTheSame } from '#core/compose/workload/flash-message.ts';
 import type { Writes } from './writes.ts';
 
 type Attempt = (plan: ExperimentPlan) => Promise<Experiment>;
@@ -25,7 +26,7 @@ export class RedirectedFailures {
       if (own === null) return suspect;
       usual.push(...own);
     }
-    const unusual = messages.map((pieces) => pieces.filter((piece) => !usual.includes(piece)));
+    const unusual = messages.map((pieces) => pieces.filter((piece) => !usual.some((one) => saysTheSame(piece, one))));
     if (unusual.flat().length === 0) return suspect;
     // A session in memory also had the messages of earlier experiments.
     await this.#attempt(plan);

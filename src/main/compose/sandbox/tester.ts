@@ -157,7 +157,8 @@ export class Tester {
       await this.settle();
       attempt = await this.attempt(plan, patience, waitsMs);
     }
-    if (plan.action && experiments.causesOf(attempt).length > 0) attempt = await this.#redirects.correct(plan, attempt);
+    if ((isInterruption(plan) || isRace(plan)) && experiments.causesOf(attempt).length > 0)
+      attempt = await this.#redirects.correct(plan, attempt);
     const experiment = this.keep(attempt);
     if (bench.services.exits.length > exits) await this.#recover(experiments.parentOf(plan.write));
     return experiment;
