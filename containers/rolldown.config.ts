@@ -51,6 +51,8 @@ export default defineConfig(
   IMAGE_PROGRAMS.map((program) => ({
     input: sourceOf(program),
     platform: 'node' as const,
+    // 200 kB of certificates, which mysql2 loads only for a named TLS profile. The store client names none.
+    external: ['aws-ssl-profiles'],
     plugins: [httpAlone, recordPackages(program)],
     output: {
       file: `out/containers/${program}.mjs`,
