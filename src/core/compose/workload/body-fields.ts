@@ -1,4 +1,5 @@
 /** Finds the text fields of a JSON, form, multipart or text body, so that one can change while all other bytes stay. Pure. */
+import { isKeyName } from '#protocol/store-reading.ts';
 
 /** `value` is as the body has it, from `start` on. */
 export type BodyField = { name: string; value: string; start: number };
@@ -118,6 +119,8 @@ export const isPath = ({ name, value }: BodyField): boolean => PATH.test(value) 
 export const signedFieldsIn = (body: string): BodyField[] =>
   SIGNATURE.test(body) && JSON_START.test(body) ? jsonFields(body).filter(({ value }) => SIGNATURE.test(value)) : [];
 export const isFreeText = ({ name }: BodyField): boolean => FREE_TEXT.some((pattern) => pattern.test(name));
+/** A form may nest the name, as in `issue[tracker_id]`. */
+export const isIdField = (name: string): boolean => isKeyName(name.replace(/.*\[(\w+)\]$/, '$1'));
 export const isToken = (name: string): boolean => TOKEN.test(name);
 
 /** The fields that may take a mark, the likeliest first. An empty field counts only if its name suggests free text. */

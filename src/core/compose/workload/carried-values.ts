@@ -16,9 +16,9 @@ const TOKEN_NAME =
   /[cx]srf|nonce|token|challenge|session|form_?(?:key|build)|viewstate|idempoten|version$|^_?rev$|etag|if-match/i;
 const ID_NAME = /(?:id|number|slug|key|code|ref|reference|handle|pk|name|^body)\]?$/i;
 const UNRELATED_HEADER = /^(?:cookie|host|origin|referer|user-agent|if-none-match|content-.*|accept.*)$/i;
-export const QUERY_PAIR = /[?&]([^&=]+)=([^&]*)/g;
+const QUERY_PAIR = /[?&]([^&=]+)=([^&]*)/g;
 /** Rails names the format after the id, as in `/issues/7.json`. */
-export const SEGMENT = /(?<=([^/]*))\/(\d+(?=\.[a-z]+$)|[^/]+)/g;
+const SEGMENT = /(?<=([^/]*))\/(\d+(?=\.[a-z]+$)|[^/]+)/g;
 export const NUMBER_FIELD = /\b(\w+)"?\s*:\s*(\d+)(?=\s*[,})])/g;
 
 const inUrl = (value: string): string => encodeURIComponent(value.toWellFormed());
@@ -87,6 +87,13 @@ function affinity(offer: Offer, slot: BodyField, isSegment: boolean, request: No
   return isOwnId && !isEcho && (isSegment || wanted.length === 0) ? 1 : 0;
 }
 
+/** Where a request may name a record: in its path, its query and its body. */
+export const slotsIn = (request: Captured): Record<'segments' | 'query' | 'fields', BodyField[]> => ({
+  segments: fieldsMatching(pathOf(request), SEGMENT),
+  query: fieldsMatching(request.target, QUERY_PAIR),
+  fields: [...fieldsIn(request), ...(/^\s*[[{]/.test(request.body) ? fieldsMatching(request.body, NUMBER_FIELD) : [])],
+});
+
 /** `earlier` are the requests before it, oldest first. Values are carried only from those that `mayRepeat`. */
 export function templateOf(request: Noted, earlier: readonly Noted[], mayRepeat: (one: Noted) => boolean): Template {
   const { captured } = request;
@@ -137,16 +144,12 @@ export function templateOf(request: Noted, earlier: readonly Noted[], mayRepeat:
           /-id$/i.test(name) && !DISTINCTIVE.test(value) ? [{ name, value, start: 0 }] : [],
         ),
   ]);
-  const segments = fieldsMatching(target.replace(/\?.*/, ''), SEGMENT);
-  const fields = [
-    ...fieldsIn({ ...captured, body }),
-    ...(/^\s*[[{]/.test(body) ? fieldsMatching(body, NUMBER_FIELD) : []),
-  ];
+  const { segments, query, fields } = slotsIn({ ...captured, target, body });
   return {
     captured: {
       ...captured,
       headers,
-      target: withIds(target, 'target', fieldsMatching(target, QUERY_PAIR), segments),
+      target: withIds(target, 'target', query, segments),
       body: withIds(body, 'body', fields),
     },
     carried,

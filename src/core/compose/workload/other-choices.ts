@@ -1,9 +1,9 @@
 /** Lets a request name another record that exists already, such as the next product of the seed data, or another line of an order. Pure. */
 import { isKeyName } from '#protocol/store-reading.ts';
-import { fieldsMatching, replaceFields, type BodyField } from './body-fields.ts';
-import { NUMBER_FIELD, QUERY_PAIR, SEGMENT } from './carried-values.ts';
+import { isIdField, replaceFields, type BodyField } from './body-fields.ts';
+import { slotsIn } from './carried-values.ts';
 import { parseJson } from './json-text.ts';
-import { fieldsIn, type Captured } from './learned-requests.ts';
+import type { Captured } from './learned-requests.ts';
 
 /** The values that the entries of one list have under `name`. */
 type Choices = { name: string; values: string[] };
@@ -55,18 +55,14 @@ export function otherChoices(request: Captured, earlier: readonly Captured[]): C
   const lists = earlier
     .flatMap(({ response: { body } }) => [...listsIn(parseJson(body ?? '')), ...menusIn(body ?? '')])
     .filter(({ values }) => values.length > 1 && new Set(values).size === values.length);
-  const { target, body } = request;
+  const { segments, query, fields } = slotsIn(request);
   const vary = (part: 'target' | 'body', slots: BodyField[], areIds = false): Captured[][] =>
     slots.map((slot) =>
-      alternativesOf(slot, areIds || isKeyName(slot.name.replace(/.*\[(\w+)\]$/, '$1')), lists).map((other) => ({
+      alternativesOf(slot, areIds || isIdField(slot.name), lists).map((other) => ({
         ...request,
         [part]: replaceFields(request[part], [slot], () => other),
       })),
     );
-  const bySlot = [
-    ...vary('body', [...fieldsIn(request), ...(/^\s*[[{]/.test(body) ? fieldsMatching(body, NUMBER_FIELD) : [])]),
-    ...vary('target', fieldsMatching(target.replace(/\?.*/, ''), SEGMENT).toReversed(), true),
-    ...vary('target', fieldsMatching(target, QUERY_PAIR)),
-  ];
+  const bySlot = [...vary('body', fields), ...vary('target', segments.toReversed(), true), ...vary('target', query)];
   return [0, 1].flatMap((rank) => bySlot.flatMap((same) => same[rank] ?? []));
 }

@@ -1,6 +1,5 @@
 /** Gives a request another amount, such as another price. Pure. */
-import { isKeyName } from '#protocol/store-reading.ts';
-import { fieldsMatching, isToken, replaceFields } from './body-fields.ts';
+import { fieldsMatching, isIdField, isToken, replaceFields } from './body-fields.ts';
 import { fieldsIn, type Captured } from './learned-requests.ts';
 
 const JSON_NUMBER = /"([\w-]+)"\s*:\s*(-?[\d.]+)(?=\s*[,}])/g;
@@ -12,7 +11,7 @@ const neighbourOf = (digit: string): string => String(Number(digit) + (Number(di
 /** One request for each number in the body that names no record. Only the last digit changes, so its format stays. */
 export const otherNumbers = (request: Captured): Captured[] =>
   [...fieldsIn(request), ...fieldsMatching(request.body, JSON_NUMBER)]
-    .filter(({ name, value }) => NUMBER.test(value) && !isKeyName(name.replace(/.*\[(\w+)\]$/, '$1')) && !isToken(name))
+    .filter(({ name, value }) => NUMBER.test(value) && !isIdField(name) && !isToken(name))
     .map((field) => ({
       ...request,
       body: replaceFields(request.body, [field], ({ value }) => value.replace(/\d$/, neighbourOf)),

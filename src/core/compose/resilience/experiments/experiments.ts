@@ -1,6 +1,13 @@
 /** Indexes the experiments of a recording, and judges each against the plain ones from the same state. Pure. */
 import type { EventOf, RecordedEvent } from '../recording/events.ts';
-import type { Experiment, ExperimentCall, ExperimentPlan, Setup, WriteFault } from '../recording/experiment-events.ts';
+import type {
+  Action,
+  Experiment,
+  ExperimentCall,
+  ExperimentPlan,
+  Setup,
+  WriteFault,
+} from '../recording/experiment-events.ts';
 import { LogIndex } from '../logs/log-index.ts';
 import type { ResilienceMessage } from '../message.ts';
 import { failsAsRead } from './bookkeeping.ts';
@@ -18,7 +25,6 @@ import { judgeSecondDeletion } from './second-deletions.ts';
 import { judgeOvertaken, judgeReads, judgeRolledBack } from './stale-reads.ts';
 import { TRIGGERS, type Cause } from './write-row.ts';
 
-type Action = NonNullable<ExperimentPlan['action']>;
 export type Recorded = EventOf<'experiment'>;
 
 /** A table to which this many writes append is a log, a feed or a history. */

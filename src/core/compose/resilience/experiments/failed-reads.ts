@@ -1,13 +1,11 @@
 /** Finds the writes that take a failed read for an empty result, and go on. Pure. */
 import { isKeyName } from '#protocol/store-reading.ts';
-import type { Experiment, ExperimentPlan } from '../recording/experiment-events.ts';
+import type { Action, Experiment } from '../recording/experiment-events.ts';
 import type { Difference } from './differences.ts';
 import { isJobRow, isOtherState, judgeSingle, split, type Judgement } from './judge.ts';
 import { callKey, isWrite, type NormalOutcome, type UsualCall } from './normal-outcome.ts';
 import { placeOf, tableOf } from './encode.ts';
 import { at, endsTransaction, meetsJob, occurrencesOf, opensTransaction } from './points.ts';
-
-type Action = NonNullable<ExperimentPlan['action']>;
 
 /** A request may make dozens of reads, and each cut is an experiment. */
 const READS_MAX = 3;

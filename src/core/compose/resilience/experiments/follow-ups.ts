@@ -1,12 +1,10 @@
 /** The experiments that edit or delete a record while the job of an earlier write to it is running. Pure. */
-import type { Change, Experiment, ExperimentPlan } from '../recording/experiment-events.ts';
+import type { Action, Change, Experiment } from '../recording/experiment-events.ts';
 import { columnOf, differencesOf, volatileColumns, type Difference } from './differences.ts';
 import { placeOf, tableOf } from './encode.ts';
 import { isJobRow, scopeOf, split, type Judgement } from './judge.ts';
 import { isWrite, type NormalOutcome, type UsualCall } from './normal-outcome.ts';
 import { hasJobs, holdsOf, meetsJob, uses } from './points.ts';
-
-type Action = NonNullable<ExperimentPlan['action']>;
 
 /** Where the write's job waits for `later`. Empty unless that changes or deletes a row in a table that the write changes. */
 export function followUpHoldsOf(normal: NormalOutcome, later: NormalOutcome): Action[] {

@@ -1,10 +1,9 @@
 /** Chooses the calls of a write at which each fault is tried. Pure. */
 import { ANY_TABLE } from '#protocol/call-gate.ts';
-import type { Experiment, ExperimentCall, ExperimentPlan, Point } from '../recording/experiment-events.ts';
+import type { Action, Experiment, ExperimentCall, ExperimentPlan, Point } from '../recording/experiment-events.ts';
 import { placeOf, sharedRowsOf, tableOf } from './encode.ts';
 import { callKey, isWrite, pointKey, type NormalOutcome, type UsualCall } from './normal-outcome.ts';
 
-type Action = NonNullable<ExperimentPlan['action']>;
 /** The write calls that become permanent together: a transaction, or a single call. */
 type Unit = { calls: UsualCall[]; last: UsualCall };
 

@@ -1,12 +1,11 @@
 /** The experiments on replicas: a database replica that lags, and a job that every replica of a service runs. Pure. */
-import type { Experiment, ExperimentPlan } from '../recording/experiment-events.ts';
+import type { Action, Experiment } from '../recording/experiment-events.ts';
 import { judgeSingle, type Judgement } from './judge.ts';
 import { callKey, isWrite, type NormalOutcome, type UsualCall } from './normal-outcome.ts';
 import { POLL_PERIOD_MS } from './patience.ts';
 import { tableOf } from './encode.ts';
 import { hasJobs, holdsOf, uses } from './points.ts';
 
-type Action = NonNullable<ExperimentPlan['action']>;
 /** The services of a replicated store. They are the same if its members are replicas of one service. */
 export type ReplicaSet = { primary: string; followers: string[] };
 

@@ -149,6 +149,7 @@ const plan = z.object({
     .exactOptional(),
 });
 export type ExperimentPlan = z.infer<typeof plan>;
+export type Action = NonNullable<ExperimentPlan['action']>;
 
 const experiment = plan.extend({
   startMs: number,
