@@ -210,7 +210,7 @@ export class CallGate {
     if (tracker.state !== 'intact') return 'refuse';
     this.#readIds(connection, packet);
     if (tracker.readResponse(packet) === null) return 'pass';
-    this.#endCalls(connection, tracker.isInTransaction);
+    this.#endCalls(connection, tracker.reported);
     connection.isReused = true;
     if (!connection.cutsResponse) return 'pass';
     tracker.state = 'broken';
@@ -228,12 +228,13 @@ export class CallGate {
     if (request.hasIssued) this.#ports.emit({ type: 'issued', atMs: this.#ports.nowMs(), id: request.id, ids }, false);
   }
 
-  #endCalls({ open, request, tracker }: Connection, isInTransaction = false): void {
+  #endCalls({ open, request, tracker }: Connection, { isInTransaction = false, hasFailed = false } = {}): void {
     for (const id of open.splice(0)) {
       const identity = id === request?.id ? identityOf(request.text) : null;
       const details = {
         ...(identity && { hash: hashOf(this.#salt, identity) }),
         ...(isInTransaction && { isInTransaction }),
+        ...(hasFailed && { hasFailed }),
       };
       this.#ports.emit({ type: 'ended', atMs: this.#ports.nowMs(), id, ...details }, isStore(tracker));
     }

@@ -47,8 +47,8 @@ export class CallTracker {
   state: 'intact' | 'halving' | 'broken' | 'unserved' = 'intact';
   /** The requests in the segment that was read last; valid until the next one. */
   decoded: DecodedRequests | null = null;
-  /** Whether the latest response has reported an open transaction. */
-  isInTransaction = false;
+  /** What the latest response has reported. */
+  reported = { isInTransaction: false, hasFailed: false };
   /** The sequence number at which a response was broken off. */
   #breakAt: number | null = null;
   readonly #flow: FlowCounts;
@@ -110,7 +110,7 @@ export class CallTracker {
     }
     const response = decoder?.response(...segment);
     if (response === null || response?.isTentative !== undefined) return null;
-    this.isInTransaction = response?.isInTransaction === true;
+    this.reported = { isInTransaction: response?.isInTransaction === true, hasFailed: Boolean(response?.errors) };
     if (response?.streams !== undefined) {
       const calls = response.streams.flatMap(({ stream }) => this.#streams.get(stream) ?? []);
       for (const { stream } of response.streams) this.#streams.delete(stream);

@@ -50,7 +50,7 @@ export type GatedCall = {
  */
 export type GateEvent = { atMs: number } & (
   | { type: 'call'; call: GatedCall }
-  | { type: 'ended'; id: number; hash?: string; isInTransaction?: true }
+  | { type: 'ended'; id: number; hash?: string; isInTransaction?: true; hasFailed?: true }
   | { type: 'issued'; id: number; ids: string[] }
 );
 

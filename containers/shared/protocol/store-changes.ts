@@ -33,7 +33,7 @@ export type TrackingAction =
   | { type: 'locks' }
   | { type: 'rows'; table: string }
   | ({ type: 'add' } & Addition)
-  | { type: 'pause'; ms: number }
+  | { type: 'pause' | 'fail'; ms: number }
   | { type: 'save' | 'restore'; state: number };
 
 export type TrackingRequest = {

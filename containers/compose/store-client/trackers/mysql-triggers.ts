@@ -9,6 +9,11 @@ import { NOT_PERMITTED } from './tracker.ts';
 export const RESTORING = `@${TRACKING_NAMESPACE}`;
 const GUARD = `IF ${RESTORING} IS NULL THEN`;
 
+/** While a session holds this lock, each write fails. A signal undoes only its statement, as a timeout does and a deadlock does not. */
+export const FAILURE_LOCK = `'${TRACKING_NAMESPACE}'`;
+const FAILURE = `IF IS_USED_LOCK(${FAILURE_LOCK}) THEN
+  SIGNAL SQLSTATE 'HY000' SET MYSQL_ERRNO = 1205, MESSAGE_TEXT = 'Lock wait timeout exceeded; try restarting transaction'; END IF;`;
+
 /** `id` is no auto-increment, whose lock would make bulk inserts into different tables wait for each other. */
 export const LOG_COLUMNS = 'id BIGINT UNSIGNED PRIMARY KEY, source INT, locator MEDIUMBLOB, is_new BOOL';
 
@@ -56,7 +61,7 @@ export async function createLogTriggers(query: Query, table: Table, source: numb
   try {
     for (const event of EVENTS)
       await query(
-        `CREATE TRIGGER ${quote(table.database, nameOf(source, event))} AFTER ${event} ON ${table.from} FOR EACH ROW ${GUARD} ${bodies[event]} END IF`,
+        `CREATE TRIGGER ${quote(table.database, nameOf(source, event))} AFTER ${event} ON ${table.from} FOR EACH ROW ${GUARD} ${FAILURE} ${bodies[event]} END IF`,
       );
     return true;
   } catch (error) {

@@ -1,4 +1,5 @@
 /** Tracks MySQL and MariaDB. */
+import { setTimeout as delay } from 'node:timers/promises';
 import { createConnection, escape, type Connection } from 'mysql2';
 import { TRACKING_NAMESPACE, type Addition } from '../../../shared/protocol/store-changes.ts';
 import type { StoreServer } from '../../../shared/protocol/store-client.ts';
@@ -9,7 +10,7 @@ import { pairRows } from './cells.ts';
 import { addCounts, copyRows, writeCounts, type Counts, type Difference, type Source } from './mysql-shadows.ts';
 import { MysqlSources } from './mysql-sources.ts';
 import { errorNumberOf, isApplications, packedColumns, quote, rowOf, type Query, type Table } from './mysql-tables.ts';
-import { RESTORING } from './mysql-triggers.ts';
+import { FAILURE_LOCK, RESTORING } from './mysql-triggers.ts';
 import { StateTree, type Route } from './state-tree.ts';
 import {
   BUSY,
@@ -118,6 +119,7 @@ function countsOf(difference: Difference): Counts {
 class MysqlTracker implements Tracker {
   readonly #target: Target;
   readonly #sources: MysqlSources;
+  #endFailure: (() => Promise<void>) | undefined;
   readonly #states = new StateTree<Saved>({
     sources: [],
     counts: new Map(),
@@ -282,6 +284,21 @@ class MysqlTracker implements Tracker {
 
   #keyed(name: string): Table | undefined {
     return [...this.#sources.present.keys()].find((table) => this.#nameOf({ table }) === name && table.key.length > 0);
+  }
+
+  /** The lock belongs to a connection, which stays out of the pool meanwhile. */
+  async fail(ms: number): Promise<void> {
+    await this.#endFailure?.();
+    if (ms === 0) return;
+    const [taken, ending] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+    const released = using(this.#target.server, async (query) => {
+      await query(`DO GET_LOCK(${FAILURE_LOCK}, 0)`);
+      taken.resolve();
+      await Promise.race([ending.promise, delay(ms, undefined, { ref: false })]);
+      await query(`DO RELEASE_LOCK(${FAILURE_LOCK})`);
+    }).catch(taken.reject);
+    this.#endFailure = () => (ending.resolve(), released);
+    await taken.promise;
   }
 
   /** Neither query needs a privilege. */

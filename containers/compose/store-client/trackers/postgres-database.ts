@@ -11,7 +11,6 @@ import {
   inTransaction,
   LOG,
   NOW_MS,
-  PAUSE,
   RELATIONS,
   SAVED,
   SEQUENCES,
@@ -134,8 +133,8 @@ export class PostgresDatabase {
     return [...this.#relations.values()].filter((one) => this.#nameOf(one) === table && one.key.length > 0);
   }
 
-  async pause(query: Query, ms: number): Promise<void> {
-    if (this.#hasLog) await query(`SELECT setval('${PAUSE}', ${NOW_MS} + ${ms})`);
+  async setDeadline(query: Query, sequence: string, ms: number): Promise<void> {
+    if (this.#hasLog) await query(`SELECT setval('${sequence}', ${NOW_MS} + ${ms})`);
   }
 
   tables(): ListedTable[] {

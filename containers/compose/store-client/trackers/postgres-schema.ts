@@ -10,6 +10,8 @@ import { TRACKING_NAMESPACE } from '../../../shared/protocol/store-changes.ts';
 export const [LOG, SAVED] = [`${TRACKING_NAMESPACE}.log`, `${TRACKING_NAMESPACE}.saved`];
 /** Holds the time until which a statement that has written a row does not end. Every snapshot sees a sequence's present value. */
 export const PAUSE = `${TRACKING_NAMESPACE}.pause`;
+/** Holds the time until which such a statement fails, as the victim of a deadlock does. */
+export const FAILURE = `${TRACKING_NAMESPACE}.failure`;
 export const NOW_MS = '(extract(epoch FROM clock_timestamp()) * 1000)::int8';
 
 /** With these, the text of a row is the same in every session, and can be read back without loss. */
@@ -29,11 +31,13 @@ export const CREATE_LOG = `
   CREATE TABLE ${SAVED} (state int, relation oid, image text COLLATE "C", count int);
   CREATE INDEX ON ${SAVED} (state);
   CREATE SEQUENCE ${PAUSE};
+  CREATE SEQUENCE ${FAILURE};
   ALTER TABLE ${LOG} REPLICA IDENTITY FULL;
   ALTER TABLE ${SAVED} REPLICA IDENTITY FULL;
   CREATE FUNCTION ${TRACKING_NAMESPACE}.record() RETURNS trigger LANGUAGE plpgsql SECURITY DEFINER
   SET search_path = pg_catalog ${TEXT_SETTINGS.join(' ')} AS $$ BEGIN
     IF current_setting('${TRACKING_NAMESPACE}.restoring', true) = 'on' THEN RETURN NULL; END IF;
+    IF (SELECT last_value FROM ${FAILURE}) > ${NOW_MS} THEN RAISE deadlock_detected USING MESSAGE = 'deadlock detected'; END IF;
     WHILE (SELECT last_value FROM ${PAUSE}) > ${NOW_MS} LOOP PERFORM pg_sleep(0.005); END LOOP;
     IF TG_OP = 'TRUNCATE' THEN
       EXECUTE format('INSERT INTO ${LOG} SELECT %s, (t.*)::text, -1 FROM ONLY %s t', TG_RELID, TG_RELID::regclass);

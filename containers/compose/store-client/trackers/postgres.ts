@@ -5,7 +5,7 @@ import type { StoreServer } from '../../../shared/protocol/store-client.ts';
 import { causeOf, ConnectionPool, hostOf } from '../connections.ts';
 import { GREETING_TIMEOUT_MS, IDLE_TIMEOUT_MS, Unreadable } from '../readers/reader.ts';
 import { PostgresDatabase } from './postgres-database.ts';
-import { codeOf, queryOn, TEXT_SETTINGS, type Query } from './postgres-schema.ts';
+import { codeOf, FAILURE, PAUSE, queryOn, TEXT_SETTINGS, type Query } from './postgres-schema.ts';
 import {
   REPLICA_BEHIND,
   schemaChanged,
@@ -129,7 +129,11 @@ class PostgresTracker implements Tracker {
   }
 
   async pause(ms: number): Promise<void> {
-    await this.#each((database, query) => database.pause(query, ms));
+    await this.#each((database, query) => database.setDeadline(query, PAUSE, ms));
+  }
+
+  async fail(ms: number): Promise<void> {
+    await this.#each((database, query) => database.setDeadline(query, FAILURE, ms));
   }
 
   async hasLockWait(): Promise<boolean> {

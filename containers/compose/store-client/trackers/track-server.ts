@@ -50,7 +50,7 @@ async function perform(system: TrackedSystem, request: TrackingRequest): Promise
   if (action.type === 'rows') return named(await tracker.rows?.(action.table));
   if (action.type === 'add') return (await tracker.add?.(action), {});
   if (action.type === 'locks') return tracker.hasLockWait ? { hasLockWait: await tracker.hasLockWait() } : {};
-  if (action.type === 'pause') return (await tracker.pause?.(action.ms), {});
+  if ('ms' in action) return (await tracker[action.type]?.(action.ms), {});
   if (action.type === 'restore' && !states.has(action.state)) throw refusal(`state ${action.state} was not saved`);
   // A save is repeated if its response was lost.
   if (action.type === 'restore' || !states.has(action.state)) await tracker[action.type](action.state);

@@ -41,6 +41,7 @@ export type Tracker = {
   /** Tracked as the application's writes are. */
   add?(addition: Addition): Promise<void>;
   pause?(ms: number): Promise<void>;
+  fail?(ms: number): Promise<void>;
   /** Whether any session is waiting for a lock. */
   hasLockWait?(): Promise<boolean>;
   /** As of the last call. A store of keys has none. */

@@ -9,6 +9,7 @@ import { dinerRoutes } from './diner.mjs';
 import { forumRoutes } from './forum.mjs';
 import { guestbookRoutes } from './guestbook.mjs';
 import { kioskRoutes } from './kiosk.mjs';
+import { ledgerRoutes } from './ledger.mjs';
 import { officeRoutes } from './office.mjs';
 import { shelfRoutes } from './shelf.mjs';
 import { studioRoutes } from './studio.mjs';
@@ -60,6 +61,7 @@ const routes = {
   ...guestbookRoutes,
   ...forumRoutes,
   ...kioskRoutes,
+  ...ledgerRoutes,
   ...officeRoutes,
   ...shelfRoutes,
   ...studioRoutes,

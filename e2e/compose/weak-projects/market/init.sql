@@ -120,3 +120,8 @@ create table guestbooks (id serial primary key, likes int);
 insert into guestbooks values (1, 0);
 create table pinboards (id serial primary key, pins int);
 insert into pinboards values (1, 800);
+create table postings (id serial primary key);
+create table trails (id serial primary key);
+create table closings (id serial primary key);
+create table folios (id serial primary key, number serial);
+create table folio_lines (id serial primary key, folio_id int references folios, cents int);

@@ -33,12 +33,13 @@ export class CallLog {
 
   /**
    * The reads of a plain repeat say what precedes a write, those of a second request what has refused it, and those of a retry
-   * whether anything looks at a lock.
+   * whether anything looks at a lock. Those around an error tell a retry from a savepoint.
    */
   recordedIn({ action, write, sent }: ExperimentPlan): ExperimentCall[] {
     return this.since(0).filter((call) => {
       if (isWrite(call)) return true;
       if (action === undefined) return sent.length < 2 || sent.every((one) => one === write);
+      if (action.type === 'error' && !call.isJob) return true;
       if (action.isRead && callKey(call) === callKey(action.point)) return true;
       return action.isRetried && call.role === 'read' && this.#bench.setting.keyStores.includes(call.to);
     });

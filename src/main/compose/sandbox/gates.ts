@@ -24,6 +24,8 @@ export type SeenCall = {
   isEntry: boolean;
   /** Resolves when its response begins. */
   ended: Promise<void>;
+  /** Set by then, if the response is an error. */
+  hasFailed?: true;
   /** The ids in the response to an HTTP write. */
   issued: string[];
   /** Lets a write be served now. Its response then waits for the verdict in its place. */
@@ -135,7 +137,7 @@ export class Gates {
     if (event.type === 'ended') {
       this.#respondedMs.set(callee, event.atMs);
       if (event.isInTransaction) this.#joinTransaction(`${callee} ${event.id}`);
-      return this.#end(`${callee} ${event.id}`, event.hash);
+      return this.#end(`${callee} ${event.id}`, event);
     }
     const { id, peer, role, response, isHeld = role === 'write' } = event.call;
     const send = (verdict: GateVerdict): void => (isHeld ? tap.decide(id, verdict) : undefined);
@@ -184,9 +186,10 @@ export class Gates {
     this.#transactions.release(call, false, Date.now());
   }
 
-  #end(key: string, hash?: string): void {
+  #end(key: string, { hash, hasFailed }: { hash?: string; hasFailed?: true } = {}): void {
     const open = this.#open.get(key);
     if (open && hash) open.seen.call.hash = hash;
+    if (open && hasFailed) open.seen.hasFailed = true;
     if (open?.isAwaited) this.#activeMs = Date.now();
     open?.end();
     this.#open.delete(key);

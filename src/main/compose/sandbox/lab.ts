@@ -30,6 +30,7 @@ import type { SeenCall } from './gates.ts';
 import { withHeadStart } from './head-start.ts';
 import { Hold } from './hold.ts';
 import { reachOf, redeliver, type Sender } from './redelivery.ts';
+import { StatementFailure } from './statement-failure.ts';
 
 type Response = Experiment['responses'][number];
 export type Timing = {
@@ -96,6 +97,7 @@ class Trial {
   readonly #hold: Hold;
   readonly #job: Hold;
   readonly #crashes: CrashWatch;
+  #failure: StatementFailure | undefined;
   #inFlight = 0;
   #isInForce: boolean;
   #hasFailed = false;
@@ -115,6 +117,7 @@ class Trial {
     this.#log.add(seen, this.#inFlight > 0);
     this.#crashes.addCall(seen);
     const [{ call }, { action }] = [seen, this.#plan];
+    if (action?.type === 'error') return this.#failOnce(seen);
     if (action?.job && this.#job.later < 0) return this.#job.count(seen) ? this.#job.verdict : 'pass';
     if (action === undefined || !this.#hold.count(seen)) return 'pass';
     if (action.type === 'cut-always') return this.#cutAgain(call);
@@ -131,6 +134,11 @@ class Trial {
 
   get #areBothHeld(): boolean {
     return this.#plan.action?.type === 'overlap' && this.#hold.later > 0;
+  }
+
+  #failOnce(seen: SeenCall): GateVerdict | Promise<GateVerdict> {
+    if (this.#hold.count(seen)) this.#failure ??= new StatementFailure(this.#bench.stores, seen);
+    return this.#failure?.verdictOn(seen) ?? 'pass';
   }
 
   #cutAgain(call: ExperimentCall): GateVerdict {
@@ -160,6 +168,7 @@ class Trial {
         if (index === 0 && action?.type === 'kill') await this.#kill(response);
         if (action?.type === 'delay' || action?.type === 'replicas') await this.#delay(response);
         responses.push(await response);
+        if (index === 0 && this.#failure) this.#isInForce = await this.#failure.hasFailed;
       }
     return this.#observe(responses);
   }

@@ -11,6 +11,7 @@ import {
   cursorHoldsOf,
   cutsOf,
   delaysOf,
+  errorsOf,
   killsOf,
   repeatedCutOf,
 } from '#core/compose/resilience/experiments/points.ts';
@@ -20,6 +21,7 @@ import { deletesAgain } from '#core/compose/resilience/experiments/second-deleti
 import {
   encryptedEdgesOf,
   failingInRaces,
+  optionalStepsOf,
   orderedDeliveriesOf,
   strandedByCuts,
 } from '#core/compose/resilience/experiments/run-notes.ts';
@@ -70,6 +72,8 @@ export class Procedure {
     });
     this.#noteLateWrites(search.unexplained);
     for (const names of ignoredStatusesOf(experiments)) this.#note(message('resilience.write.status', names));
+    const optional = optionalStepsOf(experiments).join(', ');
+    if (optional) this.#note(message('resilience.write.optional', { names: optional }));
     const encrypted = listOf(encryptedEdgesOf(experiments));
     if (encrypted) this.#note(message('resilience.write.encrypted', { names: encrypted }));
     await replicas.stopSurplus();
@@ -140,6 +144,7 @@ export class Procedure {
     const normal = experiments.normalOf(write);
     const reads = readCutsOf(normal, bench.gates.background, experiments.hasIdentity(write));
     await this.#interrupt(write, [...cutsOf(normal), ...reads]);
+    await this.#failStatements(write);
     const twice = { write, sent: [write, write] };
     const check = !experiments.hasIdentity(write) && checkCutOf(normal, experiments.like(twice)[0]);
     if (check) await this.#survives({ ...twice, action: check });
@@ -147,6 +152,16 @@ export class Procedure {
     if (!bench.writes.learned[write]?.reads().length) return;
     for (const action of cacheCutsOf(experiments.normalOf(write)))
       await this.#survives({ write, sent: [write], action });
+  }
+
+  /** Where a cut has done damage already, an error would only show the same again. */
+  async #failStatements(write: number): Promise<void> {
+    const { experiments } = this.#context;
+    const sent = experiments.hasIdentity(write) ? [write, write] : [write];
+    for (const action of errorsOf(experiments.normalOf(write))) {
+      const cuts = experiments.like({ write, sent, action: { ...action, type: 'cut-before' } });
+      if (cuts.every((cut) => experiments.causesOf(cut).length === 0)) await this.#tester.test({ write, sent, action });
+    }
   }
 
   /** Returns the experiment, if its outcome is right. A call that the application has retried is then made to fail for good. */

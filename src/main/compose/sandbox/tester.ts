@@ -266,7 +266,8 @@ export class Tester {
   /** A fault can miss its call by chance, or because an earlier experiment has left a service stuck. */
   async #runInForce(plan: ExperimentPlan, wait: Wait): Promise<Recorded> {
     const experiment = await this.#run(plan, wait);
-    if (experiment.isInForce) return experiment;
+    // A statement that changes no row cannot be made to fail.
+    if (experiment.isInForce || (plan.action?.type === 'error' && hasWorked(experiment))) return experiment;
     await this.#recover(this.#context.experiments.parentOf(plan.write));
     return this.#run(plan, wait);
   }

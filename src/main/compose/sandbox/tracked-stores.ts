@@ -25,6 +25,8 @@ export type TrackedStores = {
   add(store: string, addition: Addition): Promise<void>;
   /** Keeps each statement that writes to PostgreSQL from ending, for this long or until the next call. */
   pause(ms: number): Promise<void>;
+  /** Makes each statement that changes a row of this SQL store fail, for this long or until the next call. */
+  fail(store: string, ms: number): Promise<void>;
   /** Whether a session of this store is waiting for a lock. Only PostgreSQL and MySQL can tell. */
   hasLockWait(name: string): Promise<boolean | undefined>;
   /** Leaves the triggers and change logs in the stores. */
@@ -109,6 +111,7 @@ export async function trackStores(project: ReadableProject, login: Login): Promi
     rows: (store, table) => inTurn({ type: 'rows', table }, store),
     add: (store, addition) => inTurn({ type: 'add', ...addition }, store).then(() => undefined),
     pause: (ms) => inTurn({ type: 'pause', ms }).then(() => undefined),
+    fail: (store, ms) => inTurn({ type: 'fail', ms }, store).then(() => undefined),
     async hasLockWait(name) {
       const store = tracked.find((one) => one.name === name);
       const result = store && (await send(directory, store, { type: 'locks' }));

@@ -6,7 +6,10 @@ import type { Login } from '#protocol/store-client.ts';
 import type { ReadableSystem } from '#protocol/store-reading.ts';
 import type { TrackedStores } from '../sandbox/tracked-stores.ts';
 
-export type Tracked = Pick<TrackedStores, 'save' | 'restore' | 'changes' | 'pause' | 'rows' | 'add' | 'tables'> & {
+export type Tracked = Pick<
+  TrackedStores,
+  'save' | 'restore' | 'changes' | 'pause' | 'fail' | 'rows' | 'add' | 'tables'
+> & {
   hasLockWait(): Promise<boolean | undefined>;
 };
 
@@ -30,6 +33,7 @@ export async function track(
     restore: (state) => send({ type: 'restore', state }).then(() => undefined),
     tables,
     hasLockWait: () => send({ type: 'locks' }).then(({ hasLockWait }) => hasLockWait),
+    fail: (_, ms) => send({ type: 'fail', ms }).then(() => undefined),
     changes: () => send({ type: 'changes' }).then(({ changes }) => changes),
     rows: (_, table) => send({ type: 'rows', table }).then(({ changes }) => changes),
     add: (_, addition) => send({ type: 'add', ...addition }).then(() => undefined),

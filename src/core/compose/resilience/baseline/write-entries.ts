@@ -25,6 +25,7 @@ const cause = z.object({
   requests: z.array(z.string()).exactOptional(),
   setup: z.enum(SETUPS).exactOptional(),
   read: z.string().exactOptional(),
+  statement: z.string().exactOptional(),
 });
 /** By request: the tables that it changes, and the weak spots under each fault that had a verdict. */
 export const writeEntries = z.record(

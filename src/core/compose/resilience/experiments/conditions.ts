@@ -15,7 +15,13 @@ const setupOf = (experiments: Experiments, experiment: Experiment): Setup | unde
 export function conditionsOf(experiments: Experiments, experiment: Experiment): Conditions {
   const setup = setupOf(experiments, experiment);
   const read = experiment.action?.isRead && experiment.action.point.command;
-  return { requests: requestsOf(experiments, experiment), ...(setup && { setup }), ...(read && { read }) };
+  const statement = experiment.action?.type === 'error' && experiment.action.point.command;
+  return {
+    requests: requestsOf(experiments, experiment),
+    ...(setup && { setup }),
+    ...(read && { read }),
+    ...(statement && { statement }),
+  };
 }
 
 /** `own` are the experiments of one check. A race counts even if its hold was unmet, because a correct service may make the second request wait. */
@@ -25,5 +31,12 @@ export function coverageOf(experiments: Experiments, write: number, own: readonl
   const cut = own.flatMap((one) => (one.isInForce && conditionsOf(experiments, one).read) || []);
   const reads = cut.length > 0 ? decisiveReadsOf(experiments.normalOf(write)) : [];
   const uncut = [...new Set(reads.flatMap(({ command }) => command ?? []))].filter((read) => !cut.includes(read));
-  return { ...(races.length > 0 && { races }), ...(uncut.length > 0 && { uncut }) };
+  const statementsWhere = (isInForce: boolean): string[] =>
+    own.flatMap((one) => (one.isInForce === isInForce && conditionsOf(experiments, one).statement) || []);
+  const unfailed = [...new Set(statementsWhere(false))].filter((one) => !statementsWhere(true).includes(one));
+  return {
+    ...(races.length > 0 && { races }),
+    ...(uncut.length > 0 && { uncut }),
+    ...(unfailed.length > 0 && { unfailed }),
+  };
 }

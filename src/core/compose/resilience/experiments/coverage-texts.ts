@@ -99,6 +99,11 @@ export const coverageTexts: Record<ResilienceMessage['text'], Text> = {
     'écrase l’état d’une livraison ultérieure si elle arrive après celle-ci, ce qui est un défaut sauf si l’expéditeur garantit leur ordre : {request}',
     'sobrescribe el estado de una entrega posterior si llega después de ella, lo que es un defecto salvo que el emisor mantenga su orden: {request}',
   ],
+  'resilience.write.optional': [
+    'after an error, these requests return to a savepoint and succeed without that step; check that it is optional: {names}',
+    'après une erreur, ces requêtes reviennent à un point de sauvegarde et réussissent sans cette étape ; vérifiez qu’elle est facultative : {names}',
+    'tras un error, estas peticiones vuelven a un punto de guardado y tienen éxito sin ese paso; compruebe que es opcional: {names}',
+  ],
   'resilience.write.status': [
     '{request} copes with a lost connection to {service}, but ends with wrong data if {command} gets status 503. Unless {service} never sends an error, check that status',
     '{request} supporte une connexion perdue vers {service}, mais laisse des données incorrectes si {command} reçoit le statut 503. Vérifiez ce statut, sauf si {service} ne renvoie jamais d’erreur',

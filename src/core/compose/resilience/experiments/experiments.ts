@@ -14,6 +14,7 @@ import { failsAsRead } from './bookkeeping.ts';
 import type { Difference } from './differences.ts';
 import { placeOf } from './encode.ts';
 import { judgeFailedCheck, judgeFailedRead } from './failed-reads.ts';
+import { judgeFailedStatement } from './failed-statements.ts';
 import { judgeFollowUp } from './follow-ups.ts';
 import { judgeLate, judgeRace, judgeSingle, type Judgement } from './judge.ts';
 import { judgeRetry } from './left-locks.ts';
@@ -171,7 +172,7 @@ export class Experiments {
     if (this.isLate(write)) return 'twice';
     if (action === undefined) return second === write && first === write && this.hasIdentity(write) ? 'twice' : null;
     if (isRace({ action })) return first === second ? 'twice' : 'pair';
-    if (action.type.startsWith('cut')) return action.isUnavailable ? null : 'cut';
+    if (action.type === 'error' || action.type.startsWith('cut')) return action.isUnavailable ? null : 'cut';
     if (comparesReads({ action })) return action.type === 'read-around' ? null : 'pair';
     return action.type === 'kill' ? 'kill' : 'twice';
   }
@@ -254,6 +255,7 @@ export class Experiments {
     if (action.isRetried ?? isRepeat)
       return judgeRenewedKey(normal, experiment) ?? judgeRetry(normal, this.like({ write, sent })[0], experiment);
     if (failsAsRead(normal, experiment, this.readInPlaceOf(write))) return { kind: null, differences: [], remarks: [] };
+    if (action.type === 'error') return judgeFailedStatement(normal, experiment);
     return (action.isRead ? judgeFailedRead : judgeSingle)(normal, experiment);
   }
 

@@ -79,8 +79,19 @@ export function cutsOf(normal: NormalOutcome): Action[] {
   });
 }
 
+/** The SQL statements that change rows inside the request's transactions. Outside of one, an error does what a cut does. */
+export function errorsOf(normal: NormalOutcome): Action[] {
+  const places = new Set([...normal.effect.map(placeOf), ...normal.transient]);
+  const changesRows = (call: UsualCall): boolean =>
+    places.has(placeOf({ store: call.to, table: tableOf(call) })) || normal.touched.has(tableOf(call));
+  return unitsOf(normal)
+    .filter((unit) => /^(?:COMMIT|END)/.test(unit.last.command ?? '') && !unit.last.isJob && matters(normal, unit))
+    .flatMap(({ calls }) => calls.filter((call) => isTried(call) && changesRows(call)))
+    .map((call) => at(normal, 'error', call));
+}
+
 export const isInterruption = ({ action }: Pick<ExperimentPlan, 'action'>): boolean =>
-  action !== undefined && (action.type === 'kill' || action.type.startsWith('cut'));
+  action !== undefined && (['kill', 'error'].includes(action.type) || action.type.startsWith('cut'));
 
 /** Whether a later write is sent while the job of the first is running. */
 export const isFollowUp = ({ action }: Pick<ExperimentPlan, 'action'>): boolean =>

@@ -79,6 +79,8 @@ export function remedyOf(experiments: Experiments, experiment: Experiment, sight
   const normal = experiments.normalOf(write);
   if (trigger) return trigger === 'delay' ? 'commit' : trigger;
   if (kind === 'race') return raceRemedyOf(experiments, experiment, sighting);
+  if (action?.type === 'error' && experiment.responses[0]?.isAcknowledged)
+    return kind === 'repeated-write' ? 'rerun' : 'rollback';
   if (kind === 'repeated-write' && isInJob) return 'step';
   if (goesOnWithoutRead(normal, experiment) && !(isInJob && differences.some(isOtherState))) return 'fallback';
   if (kind === 'repeated-write') return !action || (sent.length > 1 && !isRace(experiment)) ? 'delivery' : 'retry';

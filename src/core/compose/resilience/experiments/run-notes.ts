@@ -3,6 +3,7 @@ import { edgeText } from '../edge.ts';
 import { requestsOf } from './conditions.ts';
 import { differencesOf } from './differences.ts';
 import type { Experiments } from './experiments.ts';
+import { skipsOptionalStep } from './failed-statements.ts';
 import { isOtherState } from './judge.ts';
 import { RESPONSE_TIMEOUT_MS } from './patience.ts';
 import { isRace } from './points.ts';
@@ -26,6 +27,14 @@ export const strandedByCuts = (experiments: Experiments): string[] =>
       .filter((one) => experiments.faultOf(one) === 'cut' && !one.hasCrashed && one.responses[0]?.status === null)
       .filter(({ startMs, endMs, waitedMs }) => endMs - waitedMs - startMs >= RESPONSE_TIMEOUT_MS)
       .flatMap((one) => requestsOf(experiments, one)),
+  );
+
+/** The requests that succeed without a statement that has failed, each with that statement. */
+export const optionalStepsOf = (experiments: Experiments): string[] =>
+  distinct(
+    experiments.all
+      .filter((one) => skipsOptionalStep(experiments.normalOf(one.write), one))
+      .map((one) => `${requestsOf(experiments, one).join()} (${one.action?.point.command})`),
   );
 
 /** The webhooks that undo a later one if they arrive after it. Only their sender knows whether that can happen. */

@@ -91,6 +91,13 @@ const findings: Texts = {
       '{edge} se corta antes de {command}',
     ]),
   ),
+  'resilience.write.when.error': again(
+    after([
+      '{edge} gets a deadlock or lock timeout error for {command}',
+      '{edge} reçoit une erreur d’interblocage ou de délai de verrou pour {command}',
+      '{edge} recibe un error de interbloqueo o de espera de bloqueo en {command}',
+    ]),
+  ),
   'resilience.write.when.cut-after': again(
     after([
       '{edge} loses the response to {command}',
@@ -242,6 +249,11 @@ const cells: Texts = {
     '{names} more could not be carried out',
     '{names} de plus n’ont pas pu être menées',
     '{names} más no se pudieron realizar',
+  ],
+  'resilience.write.unfailed': [
+    'statements that could not be made to fail: {names}',
+    'instructions qui n’ont pas pu être mises en échec : {names}',
+    'sentencias que no se pudieron hacer fallar: {names}',
   ],
   'resilience.write.uncut': [
     'reads that were not cut: {names}',

@@ -166,7 +166,7 @@ function cellOf(experiments: Experiments, check: Check): WriteCell | null {
   const missed = unmet.flatMap((one) =>
     one.action &&
     !isRace(one) &&
-    one.action.type !== 'write-during' &&
+    !['write-during', 'error'].includes(one.action.type) &&
     (isMissedRead(experiments, one) || meetsOutcome(normal, one))
       ? commandOf(one.action.point)
       : [],
@@ -175,6 +175,7 @@ function cellOf(experiments: Experiments, check: Check): WriteCell | null {
   const remarks = own.flatMap((one) => (one.isInForce ? experiments.judge(one).remarks : []));
   const details = {
     unmet: String(unmet.length || ''),
+    unfailed: listOf(coverage.unfailed ?? []),
     uncut: listOf(coverage.uncut ?? []),
     remarks: listOf(remarks.map((one) => (one.column === undefined ? placeOf(one) : columnOf(one, one.column)))),
     unsteady: listOf([...normal.unsteady]),

@@ -41,10 +41,12 @@ export type Conditions = {
   setup?: Setup;
   /** The read that was cut. */
   read?: string;
+  /** The statement that the database has failed. */
+  statement?: string;
 };
 
-/** The races that a check has run, and the reads that it had no room for. */
-export type Coverage = { races?: Conditions[]; uncut?: string[] };
+/** The races that a check has run, the reads that it had no room for, and the statements that it could not fail. */
+export type Coverage = { races?: Conditions[]; uncut?: string[]; unfailed?: string[] };
 
 export type WriteWeakness = Cause &
   Conditions & {

@@ -107,7 +107,7 @@ const plan = z.object({
    * smoke test's reads run. `read-around` is its reference, with reads only before and after the write. Under `overlap` both writes
    * execute the call before either commits it. `follow-up` keeps a job's call waiting while a later write changes its record.
    * `stale-edit` keeps that later write's call waiting while the job ends. `write-during` keeps a call to a cache waiting while a
-   * second write runs, and has `read-around` of both writes as its reference.
+   * second write runs, and has `read-around` of both writes as its reference. Under `error` the database fails the statement.
    */
   action: z
     .object({
@@ -115,6 +115,7 @@ const plan = z.object({
         'cut-before',
         'cut-after',
         'cut-always',
+        'error',
         'kill',
         'hold',
         'overlap',

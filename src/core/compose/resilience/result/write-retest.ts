@@ -23,10 +23,11 @@ const lacksPartner = (rows: readonly WriteRow[], { requests = [] }: Earlier): bo
 /** Null if the check has had the conditions under which the weak spot showed. */
 function missingConditionOf(
   request: string,
-  { races = [], uncut = [] }: WriteCell,
+  { races = [], uncut = [], unfailed = [] }: WriteCell,
   earlier: Earlier,
 ): ResilienceMessage | null {
-  const { requests = [request], setup, read } = earlier;
+  const { requests = [request], setup, read, statement = '' } = earlier;
+  if (unfailed.includes(statement)) return message('resilience.write.unfailed', { names: statement });
   if (read !== undefined && uncut.includes(read)) return message('resilience.write.uncut', { names: read });
   const isSame = (race: Conditions): boolean =>
     String(race.requests.toSorted()) === String(requests.toSorted()) && race.setup === (setup ?? race.setup);

@@ -8,6 +8,16 @@ export const writeRemedies: Record<ResilienceMessage['text'], Text> = {
     'Le code continue sans le résultat de cette lecture. Distinguez une erreur d’un résultat vide, puis réessayez, ou faites échouer la requête ou la tâche.',
     'El código continúa sin el resultado de esa lectura. Distinga un error de un resultado vacío, y entonces reintente, o haga fallar la petición o el trabajo.',
   ],
+  'resilience.write.fix.rollback': [
+    'The request goes on after an error inside its transaction. Roll back, and then fail the request or repeat the whole transaction from its original input. Give an optional step a savepoint.',
+    'La requête continue après une erreur dans sa transaction. Annulez celle-ci, puis faites échouer la requête ou reprenez toute la transaction avec ses données d’origine. Donnez un point de sauvegarde à une étape facultative.',
+    'La petición continúa tras un error en su transacción. Reviértala, y después haga fallar la petición o repita toda la transacción con sus datos originales. Use un punto de guardado para un paso opcional.',
+  ],
+  'resilience.write.fix.rerun': [
+    'The retry repeats a step that was not rolled back. Roll back before each attempt, and move calls to other services and connections out of the retried block.',
+    'La reprise répète une étape qui n’a pas été annulée. Annulez la transaction avant chaque tentative, et sortez du bloc repris les appels à d’autres services et connexions.',
+    'El reintento repite un paso que no se revirtió. Revierta antes de cada intento, y saque del bloque reintentado las llamadas a otros servicios y conexiones.',
+  ],
   'resilience.write.fix.error': [
     'Check the result of each write and of the COMMIT, and fail the request if one has failed.',
     'Vérifiez le résultat de chaque écriture et du COMMIT, et faites échouer la requête si l’un a échoué.',

@@ -1,0 +1,17 @@
+/** Defects that need an error from the database, on a connection that stays open. */
+import { expect, test, vi } from 'vitest';
+import { RUN_LIMIT_MS } from '../resilience/weak-project.testing.ts';
+import { checksIn, openMarket } from './market.testing.ts';
+
+const CHECKS = ['POST /ledger/post cut', 'POST /ledger/close cut', 'POST /ledger/import cut'];
+
+test('finds each, and clears its fix', { tags: ['slow', 'postgres'], timeout: RUN_LIMIT_MS }, async () => {
+  const ledger = openMarket('ledger-smoke.mjs');
+  const run = () => ledger.test('--faults', 'cut', '--arrival-timeout', '2s');
+  expect(checksIn(await run(), 'weak')).toEqual(CHECKS);
+  vi.stubEnv('FIXED', '1');
+  const retest = await run();
+  expect(checksIn(retest, 'fine')).toEqual(CHECKS);
+  expect(retest.fixed).toHaveLength(3);
+  expect(retest.notes.join()).toContain('/ledger/post (INSERT trails)');
+});
