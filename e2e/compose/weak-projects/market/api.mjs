@@ -195,6 +195,7 @@ http
     const [status, body = {}, headers = {}] = await text(request)
       .then((sent) => (isUnavailable() ? [503] : route(JSON.parse(sent || '{}'), id, request.headers)))
       .catch((error) => (console.error(error), [503]));
-    response.writeHead(status, { ...headers, 'content-type': 'application/json' }).end(JSON.stringify(body));
+    const content = headers['content-type'] ? body : JSON.stringify(body);
+    response.writeHead(status, { 'content-type': 'application/json', ...headers }).end(content);
   })
   .listen(8000);

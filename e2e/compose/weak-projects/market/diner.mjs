@@ -26,6 +26,14 @@ export const dinerRoutes = {
       await run('update cooks set is_in = false where id = $1', cookId);
       return [200];
     }),
+  'POST /diner/hours': ({ hours }) =>
+    transaction(async (run) => {
+      const { pairs } = await first(run(`select pairs from settings ${lock}`));
+      await run('update settings set pairs = $1', { ...pairs, ...hours });
+      return [200];
+    }),
+  // It is public, and so greets no session.
+  'POST /diner/sign': async () => [200, await first(sql('select text from notes'))],
   async 'POST /diner/photo'() {
     // Most of this body is still to be sent when its error status arrives.
     await ask('photo', { method: 'PUT', body: 'x'.repeat(500_000) });

@@ -1,4 +1,4 @@
-// Forms that redirect to one page, whether they succeed or fail. ./README.md lists their defects with the correct twins.
+// Forms that get the same status, whether they succeed or fail. ./README.md lists their defects with the correct twins.
 import { first, isFixed, lock, sql, transaction } from './database.mjs';
 
 /** A session in memory, which collects messages until a page shows them. */
@@ -6,6 +6,7 @@ const messages = [];
 const redirect = (headers) => [303, {}, { location: '/guestbook', ...headers }];
 const inSession = (text) => (messages.push(text), redirect());
 const inCookie = (text) => redirect({ 'set-cookie': `flash=${text}` });
+const page = (content) => [200, `<h1>Guestbook</h1><p>${content}</p>`, { 'content-type': 'text/html' }];
 
 export const guestbookRoutes = {
   async 'GET /guestbook'(_, __, { cookie }) {
@@ -16,6 +17,12 @@ export const guestbookRoutes = {
     sql('insert into signatures (name) values ($1)', name).then(
       () => inSession('Signed'),
       () => inSession(isFixed ? 'Not signed' : 'Signed'),
+    ),
+  'GET /guestbook/greet': () => page('Leave a greeting'),
+  'POST /guestbook/greet': ({ name }) =>
+    sql('insert into signatures (name) values ($1)', name).then(
+      () => page(`Thank you<li>${name}</li>`),
+      () => page(isFixed ? 'Please try again' : 'Thank you<li>No greetings yet</li>'),
     ),
   'POST /guestbook/pin': () =>
     transaction(async (run) => {

@@ -2,7 +2,7 @@
 import { send } from './client.mjs';
 
 const { id } = await send('POST', '/books', { title: 'Emma' });
-await send('GET', '/books');
+await send('POST', '/books/list');
 await send('PUT', `/books/${id}`, { price: 12 });
 await send('GET', `/books/${id}`);
 await send('PUT', `/books/${id}/title`, { title: 'Persuasion' });

@@ -12,7 +12,8 @@ async function cached(key, load) {
 }
 
 export const shelfRoutes = {
-  'GET /books': () => cached('books', async () => (await sql('select title from books order by id')).rows),
+  // A read, as an RPC interface sends it.
+  'POST /books/list': () => cached('books', async () => (await sql('select title from books order by id')).rows),
   'GET /books/*': (_, id) => cached(`book-${id}`, () => first(sql('select price from books where id = $1', id))),
   async 'POST /books'({ title }) {
     await cache('DELETE', 'books');

@@ -1,10 +1,22 @@
-/** A form may redirect to the same page after a success and after a failure. Its message is what that page shows only once. Pure. */
+/** A form may get the same status, or the same redirect, after a success and after a failure. Only its message differs. Pure. */
 
 /** Texts, attributes, and the strings of embedded JSON. A word with a digit may be a time, an id or a token. */
 const piecesOf = (text: string): string[] =>
   text.split(/[<>"&\n]/).map((piece) => piece.trim().replaceAll(/\S+/g, (word) => (/\d/.test(word) ? '0' : word)));
 
-/** `again` is the same page, loaded a second time. The message may also be in the query of its `location`. */
+/** A form that is shown again keeps its input, which is no message. */
+const textsOf = (page: string): string[] =>
+  piecesOf(page.replaceAll(/<(script|style|textarea)\b.*?(?:<\/\1|$)[^>]*|<[^<>]*>/gis, '\n')).filter((text) =>
+    /\p{L}/u.test(text),
+  );
+
+/** For a form that responds with a page: the texts that none of the `earlier` pages has. */
+export function pageMessageOf(page: string, earlier: readonly string[]): string[] {
+  const layout = new Set(earlier.flatMap(textsOf));
+  return [...new Set(textsOf(page))].filter((text) => !layout.has(text));
+}
+
+/** For a form that redirects: what its `page` shows, and no longer does when it is loaded `again`. The message may also be in the query of its `location`. */
 export function flashMessageOf(location: string, page: string, again: string): string[] {
   const lasting = new Set(piecesOf(again));
   const query = [...(URL.parse(location, 'http://host')?.searchParams ?? [])].flatMap((pair) =>

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Captured } from './learned-requests.ts';
-import { otherFields } from './other-fields.ts';
+import { otherFields, otherKey } from './other-fields.ts';
 
 const exchange = (target: string, body: unknown, response: unknown) =>
   ({ target, body: JSON.stringify(body), response: { body: JSON.stringify(response) } }) as Captured;
@@ -38,4 +38,10 @@ test('a read may show the record, and what surrounds the fields stays', () => {
 test('a request that sends the whole record, or no JSON, has no other field', () => {
   expect(bodiesOf(exchange('/a', { title: 'Desk' }, { id: 4, title: 'Desk' }))).toEqual([]);
   expect(bodiesOf({ ...exchange('/a', null, { title: 'Desk', isNew: true }), body: 'title=Desk' })).toEqual([]);
+});
+
+test('only a key that is stored as data gets another name', () => {
+  const request = exchange('/labels', { id: 1, labels: { depot: 'north' } }, {});
+  expect(otherKey(request, (name) => name === 'depot')?.body).toBe('{"id":1,"labels":{"depot2":"north"}}');
+  expect(otherKey(request, () => false)).toBeNull();
 });

@@ -1,4 +1,4 @@
-/** Turns the edit of one field into the edit of another field of that record, as a response shows it. Pure. */
+/** Turns the edit of one field into the edit of another field of that record, or of another key of its map. Pure. */
 import { isKeyName } from '#protocol/store-reading.ts';
 import { isToken } from './body-fields.ts';
 import { parseJson } from './json-text.ts';
@@ -61,4 +61,17 @@ export function otherFields(request: Captured, exchanges: readonly Captured[]): 
         body: JSON.stringify(body, (_, part: unknown) => (part === sent ? edit : part)),
       }));
   });
+}
+
+/** A request that sets an entry of a map, with another key for it. Null unless one of its keys `isStored` as data. */
+export function otherKey(request: Captured, isStored: (name: string) => boolean): Captured | null {
+  const body = parseJson(request.body);
+  const entries = objectsIn(body).flatMap((map) => Object.keys(map).map((key) => ({ map, key })));
+  const { map, key } = entries.find((one) => isStored(one.key)) ?? {};
+  if (map === undefined) return null;
+  const renamed = Object.entries(map).map(([name, value]) => [name === key ? `${name}2` : name, value]);
+  return {
+    ...request,
+    body: JSON.stringify(body, (_, part: unknown) => (part === map ? Object.fromEntries(renamed) : part)),
+  };
 }

@@ -31,3 +31,7 @@ export function pageRequestOf(form: RequestSpec, response: HttpResponse): Reques
   const page = { method: 'GET', address: origin + url.pathname + url.search, headers: Object.fromEntries(headers) };
   return withCookies({ ...page, body: null, source: 'har' }, cookiesOf(response));
 }
+
+/** Empty unless the body is markup. Several frameworks call a bare word `text/html` too. */
+export const pageOf = ({ headers, body }: HttpResponse): string =>
+  String(headers['content-type']).includes('html') && body?.includes('</') ? body : '';

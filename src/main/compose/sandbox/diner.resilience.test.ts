@@ -7,12 +7,16 @@ test('finds each, and clears its fix', { tags: ['slow', 'postgres'], timeout: RU
   const diner = openMarket('diner-smoke.mjs');
   const run = () => diner.test('--faults', 'cut,twice,pair', '--arrival-timeout', '2s');
   const report = await run();
-  expect(checksIn(report, 'weak')).toEqual(['POST /diner/price pair', 'POST /diner/leave pair']);
+  expect(checksIn(report, 'weak')).toEqual([
+    'POST /diner/price pair',
+    'POST /diner/leave pair',
+    'POST /diner/hours pair',
+  ]);
   expect(report.notes.filter((note) => note.includes('503'))).toEqual([expect.stringContaining('/diner/photo')]);
   vi.stubEnv('FIXED', '1');
   const retest = await run();
   expect(checksIn(retest, 'weak')).toEqual([]);
   expect(checksIn(retest, 'fine')).toContain('POST /diner/wish cut');
-  expect(retest.fixed).toHaveLength(2);
+  expect(retest.fixed).toHaveLength(3);
   expect(retest.notes.join()).not.toContain('503');
 });

@@ -1,9 +1,14 @@
-/** Forms whose failure shows only on the page to which they redirect. */
+/** Forms whose failure shows only in their message. */
 import { expect, test, vi } from 'vitest';
 import { RUN_LIMIT_MS } from '../resilience/weak-project.testing.ts';
 import { checksIn, openMarket } from './market.testing.ts';
 
-const CHECKS = ['POST /guestbook/sign cut', 'POST /guestbook/like twice', 'POST /guestbook/pin pair'];
+const CHECKS = [
+  'POST /guestbook/sign cut',
+  'POST /guestbook/like twice',
+  'POST /guestbook/pin pair',
+  'POST /guestbook/greet cut',
+];
 
 test('only the usual message acknowledges', { tags: ['slow', 'postgres'], timeout: RUN_LIMIT_MS }, async () => {
   const guestbook = openMarket('guestbook-smoke.mjs');

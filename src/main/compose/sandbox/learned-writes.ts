@@ -14,6 +14,7 @@ import {
   type Noted,
 } from '#core/compose/workload/learned-requests.ts';
 import { redeemsToken, storesPassword } from '#core/compose/workload/redeemed-tokens.ts';
+import { pageOf } from '#core/compose/workload/redirect-page.ts';
 import { fromByteString } from '#core/compose/workload/shell-words.ts';
 import { labelWrites } from '#core/compose/workload/write-action.ts';
 import type { Step as ChainStep } from '#core/compose/workload/write-steps.ts';
@@ -33,6 +34,8 @@ const READS_MAX = 6;
 const READ_US_MAX = 5_000_000;
 const LATER_STATES_MAX = 3;
 
+type IsQuery = (captured: Captured) => boolean;
+
 export type LearnedWrite = Pick<Step, 'state' | 'sentMs' | 'appended' | 'changed' | 'appendedBefore'> & {
   /** The columns in which any step has replaced one value with another. */
   rewritten?: string[];
@@ -46,7 +49,9 @@ export type LearnedWrite = Pick<Step, 'state' | 'sentMs' | 'appended' | 'changed
   /** What to send if the request cannot be repeated as it is, in the order in which to try them. */
   freshCopies(): IterableIterator<FreshCopy, void>;
   /** The reads that may show its change. */
-  reads(): ProjectRequest[];
+  reads(isQuery?: IsQuery): ProjectRequest[];
+  /** The latest pages that the smoke test has loaded before it. */
+  pagesBefore?: () => string[];
   hasIdentity: boolean;
   isSingleUse?: boolean;
   /** The states after the next writes that change one of its tables. */
@@ -137,14 +142,14 @@ function historyOf(steps: readonly Step[], writes: readonly Noted[]): History {
   return new Map(entries.toSorted(([a], [b]) => a.captured.startUs - b.captured.startUs));
 }
 
-export const isQuickRead = (captured: Captured): boolean =>
-  kindOf(captured) === 'read' && captured.endUs - captured.startUs < READ_US_MAX;
+export const isQuick = ({ startUs, endUs }: Captured): boolean => endUs - startUs < READ_US_MAX;
+export const isQuickRead = (captured: Captured): boolean => kindOf(captured) === 'read' && isQuick(captured);
 
 /** The nearest first, and those after the write before the earlier ones. A read that fills a cache stores something too. */
-function readsAround(history: History, write: Noted): ProjectRequest[] {
+function readsAround(history: History, write: Noted, isQuery?: IsQuery): ProjectRequest[] {
   const all = [...history.keys()];
   const nearest = [...all.slice(all.indexOf(write)), ...all.slice(0, all.indexOf(write)).toReversed()].filter(
-    ({ captured }) => captured !== write.captured && isQuickRead(captured),
+    ({ captured }) => captured !== write.captured && (isQuickRead(captured) || isQuery?.(captured)),
   );
   const distinct = Map.groupBy(nearest, ({ captured: { node, target, body } }) => `${node} ${target} ${body}`);
   return [...distinct.values()]
@@ -152,6 +157,12 @@ function readsAround(history: History, write: Noted): ProjectRequest[] {
     .slice(0, READS_MAX)
     .map(requestOf);
 }
+
+const pagesBefore = (history: History, write: Noted): string[] =>
+  [...history.keys()]
+    .filter(({ kind, captured }) => kind === 'read' && captured.startUs < write.captured.startUs)
+    .flatMap(({ captured }) => pageOf(captured.response) || [])
+    .slice(-READS_MAX);
 
 const laterStatesOf = (steps: readonly Step[], step: Step): number[] =>
   steps
@@ -201,7 +212,8 @@ export function writesOf(
         original: noted ? { request: requestOf(noted.captured), response: noted.captured.response } : null,
         template,
         freshCopies: () => (template ? freshCopiesOf(whole, template) : [].values()),
-        reads: () => (noted ? readsAround(whole, noted) : []),
+        reads: (isQuery) => (noted ? readsAround(whole, noted, isQuery) : []),
+        pagesBefore: () => (noted ? pagesBefore(whole, noted) : []),
         patterns: patterns.filter((pattern) => noted && isNamed(pattern, noted)),
         hasIdentity: noted !== undefined && hasOwnIdentity(noted.captured, responses),
         isSingleUse: noted !== undefined && redeemsToken(noted.captured, responses),

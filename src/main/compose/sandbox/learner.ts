@@ -115,6 +115,9 @@ export class Learner {
   }
 
   #whyUnchanged(repeat: Experiment): ResilienceMessage {
+    const { learned, queries } = this.#context.bench.writes;
+    const captured = learned[repeat.write]?.template?.noted.captured;
+    if (captured && queries.has(captured)) return message('resilience.write.untested.query');
     return this.#isRepeated(repeat)
       ? message('resilience.write.untested.nothing', { names: listOf(repeat.changes.map(placeOf)) || 'none' })
       : message('resilience.write.untested.ignored', { names: listOf(this.#changedBy(repeat.write)) });

@@ -149,7 +149,7 @@ export class Procedure {
     const check = !experiments.hasIdentity(write) && checkCutOf(normal, experiments.like(twice)[0]);
     if (check) await this.#survives({ ...twice, action: check });
     for (const plan of errorStatusPlansOf(experiments, write)) await this.#tester.probe(plan);
-    if (!bench.writes.learned[write]?.reads().length) return;
+    if (bench.writes.readsOf(write).length === 0) return;
     for (const action of cacheCutsOf(experiments.normalOf(write)))
       await this.#survives({ write, sent: [write], action });
   }

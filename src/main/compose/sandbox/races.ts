@@ -20,6 +20,7 @@ import {
   rewritesText,
   withOtherChoices,
   withOtherFields,
+  withOtherKey,
   withOtherTexts,
   withOtherValues,
   withRecordsSwapped,
@@ -51,7 +52,7 @@ export class Races {
     const { experiments, bench } = this.#context;
     const normal = experiments.normalOf(write);
     const holds = readHoldsOf(normal);
-    if (!holds[0] || !bench.writes.learned[write]?.reads().length) return;
+    if (!holds[0] || bench.writes.readsOf(write).length === 0) return;
     // No restore reaches an unreadable cache, so the write has to clear what later ones have left there.
     if (normal.calls.some(({ to }) => normal.isUnreadable(to))) await this.#tester.refer({ write, sent: [write] });
     const alone = await this.#tester.refer({ write, sent: [write], action: { ...holds[0], type: 'read-around' } });
@@ -112,7 +113,7 @@ export class Races {
     for (const variant of [...variants, reworded])
       if (variant !== null && !(await this.run(write, variant))) gaps.add('one-client');
     await this.#raceOtherField(write);
-    for (const other of withOtherChoices(this.#context, write))
+    for (const other of [...withOtherChoices(this.#context, write), ...withOtherKey(this.#context, write)])
       if ((await this.#departuresOf(write, other)).length > 0) await this.run(write, other);
     return gaps;
   }

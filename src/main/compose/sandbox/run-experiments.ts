@@ -15,6 +15,7 @@ import type { Gates } from './gates.ts';
 import type { Journey } from './journey.ts';
 import type { LearnedWrite } from './learned-writes.ts';
 import { Procedure } from './procedure.ts';
+import { findQueries } from './queries.ts';
 import { confirmRivals, type Rival } from './rival-reads.ts';
 import type { Services } from './services.ts';
 import type { TrackedStores } from './tracked-stores.ts';
@@ -65,6 +66,7 @@ export async function runExperiments(
     ...(await confirmRivals(benchFor(learned.rivals), learned.rivals, learned.writes)),
   ];
   const bench = benchFor(writes);
+  bench.writes.queries = await findQueries(bench, site.journey.steps);
   record({
     type: 'sandbox',
     atMs: Date.now(),

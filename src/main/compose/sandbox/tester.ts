@@ -25,7 +25,7 @@ import type { Experiment, ExperimentPlan } from '#core/compose/resilience/record
 import type { Bench } from './bench.ts';
 import { runExperiment } from './lab.ts';
 import { worksAgain, type Repeat } from './recovery.ts';
-import { RedirectedFailures } from './redirected-failures.ts';
+import { FormFailures } from './form-failures.ts';
 import { derive } from './variants.ts';
 
 /** Times with a resolution of a second must differ between two repeats, to be recognized. */
@@ -60,12 +60,12 @@ export class Tester {
   #interrupted: number | null = null;
   /** By write, an experiment that has sent it twice in turn. */
   readonly #duplicates = new Map<number, Experiment>();
-  readonly #redirects: RedirectedFailures;
+  readonly #forms: FormFailures;
   #slowestRecoveryMs = 0;
 
   constructor(context: Context) {
     this.#context = context;
-    this.#redirects = new RedirectedFailures(context.bench.writes, (plan) =>
+    this.#forms = new FormFailures(context.bench.writes, (plan) =>
       this.attempt(plan, () => this.#jobsMs(plan), this.#jobsMs(plan)),
     );
   }
@@ -158,7 +158,7 @@ export class Tester {
       attempt = await this.attempt(plan, patience, waitsMs);
     }
     if ((isInterruption(plan) || isRace(plan)) && experiments.causesOf(attempt).length > 0)
-      attempt = await this.#redirects.correct(plan, attempt);
+      attempt = await this.#forms.correct(plan, attempt);
     const experiment = this.keep(attempt);
     if (bench.services.exits.length > exits) await this.#recover(experiments.parentOf(plan.write));
     return experiment;
@@ -182,14 +182,17 @@ export class Tester {
     const { experiments, bench } = this.#context;
     const { write } = suspect;
     if (experiments.judge(suspect).kind !== 'partial-write' || experiments.readInPlaceOf(write)) return;
-    // An RPC interface sends its reads as POST too.
-    const inert = bench.writes.learned.find(
-      ({ changed, original }, one) => one > write && original && changed.length === 0,
+    const normal = experiments.normalOf(write);
+    if (!mayBeBookkeeping(normal, suspect)) return;
+    // A POST that does the bookkeeping is no query.
+    const inert = bench.writes.learned.flatMap(({ changed, original }, one) =>
+      one > write && original && changed.length === 0 ? original.request : [],
     );
-    const [request = inert?.original?.request] = bench.writes.learned[write]?.reads() ?? [];
-    if (!request || !mayBeBookkeeping(experiments.normalOf(write), suspect)) return;
-    const read = derive(this.#context, write, request, bench.writes.stateOf(write), { isRead: true });
-    await this.refer({ write: read, sent: [read] });
+    // A public page uses no session.
+    for (const request of [...bench.writes.readsOf(write), ...inert.slice(0, 1)]) {
+      const read = derive(this.#context, write, request, bench.writes.stateOf(write), { isRead: true });
+      if (normal.compared((await this.refer({ write: read, sent: [read] })).changes).length > 0) return;
+    }
   }
 
   /** A second run of a race's references shows what differs in them by chance, such as a time or a cache that has expired. */

@@ -4,7 +4,7 @@ import type { EventOf } from '#core/compose/resilience/recording/events.ts';
 import { fillTemplate } from '#core/compose/workload/carried-values.ts';
 import type { Noted } from '#core/compose/workload/learned-requests.ts';
 import { otherChoices } from '#core/compose/workload/other-choices.ts';
-import { otherFields } from '#core/compose/workload/other-fields.ts';
+import { otherFields, otherKey } from '#core/compose/workload/other-fields.ts';
 import { otherNumbers } from '#core/compose/workload/other-numbers.ts';
 import { swappedRecords } from '#core/compose/workload/swapped-records.ts';
 import type { ProjectRequest } from '../resilience/project-request.ts';
@@ -148,6 +148,20 @@ export function* withOtherFields(context: Context, write: number): Generator<num
   const exchanges = [...template.history.keys()].map(({ captured }) => captured);
   for (const captured of otherFields(template.noted.captured, exchanges).slice(0, FIELDS_MAX))
     yield derive(context, write, requestOf(captured), writes.stateOf(write), { setup: 'fields' });
+}
+
+/** A smoke test sets one label of a record. Returns the write that sets another. */
+export function withOtherKey(context: Context, write: number): number[] {
+  const { writes, values } = context.bench;
+  const { template, hasIdentity } = writes.learned[write] ?? {};
+  if (!template || hasIdentity || writes.freshCopyOf(write)) return [];
+  const updates = context.experiments.normalOf(write).effect.filter(({ op }) => op === 'update');
+  const isStored = (name: string): boolean =>
+    updates
+      .flatMap(({ cells }) => Object.entries(cells))
+      .some(([column, { to }]) => column.endsWith(`.${name}`) || values.hasKey(to, name));
+  const captured = otherKey(template.noted.captured, isStored);
+  return captured ? [derive(context, write, requestOf(captured), writes.stateOf(write), { setup: 'fields' })] : [];
 }
 
 /** The writes that may store another value after this one. The last is the same again, which moves a counter. */

@@ -6,8 +6,9 @@ import type { Read } from '#core/compose/resilience/experiments/stale-reads.ts';
 import type { Experiment, ExperimentPlan } from '#core/compose/resilience/recording/experiment-events.ts';
 import { markOf } from '#core/compose/resilience/recording/reading.ts';
 import { compareResponse, type HttpResponse } from '#core/compose/resilience/recording/response-classifier.ts';
-import { flashMessageOf } from '#core/compose/workload/flash-message.ts';
-import { pageRequestOf } from '#core/compose/workload/redirect-page.ts';
+import { flashMessageOf, pageMessageOf } from '#core/compose/workload/flash-message.ts';
+import type { Captured } from '#core/compose/workload/learned-requests.ts';
+import { pageOf, pageRequestOf } from '#core/compose/workload/redirect-page.ts';
 import { ProjectRequest } from '../resilience/project-request.ts';
 import type { ResilienceOptions } from '../resilience/run-resilience.ts';
 import type { FreshCopy, Prepared } from './fresh-copies.ts';
@@ -28,6 +29,7 @@ type Entry = {
   followUp?: FollowUp;
   successes: HttpResponse[];
   alsoNormal?: HttpResponse[] | undefined;
+  pagesBefore?: LearnedWrite['pagesBefore'] | undefined;
   /** How long the jobs of the copy's steps take. */
   settleMs?: number;
   /** What its reads responded before it. Taken once, because a cache may outlast a restore. */
@@ -43,6 +45,8 @@ const holds = ({ body, headers }: HttpResponse, text: string): boolean =>
 
 export class Writes {
   readonly learned: readonly LearnedWrite[];
+  /** The POSTs of the smoke test that only read. */
+  queries: ReadonlySet<Captured> = new Set();
   readonly #options: Pick<ResilienceOptions, 'client' | 'signal' | 'expected'>;
   readonly #entries: Entry[];
   /** Files and memory outlast a run, so a retest must not use the same marks. */
@@ -53,12 +57,13 @@ export class Writes {
   /** The latest response to each write. */
   readonly #responses = new Map<number, Promise<HttpResponse | null>>();
   /** An entry for each write of the present experiment. It is empty unless the write was acknowledged. */
-  #sent: { request?: ProjectRequest; response?: HttpResponse }[] = [];
+  #sent: { write: number; request?: ProjectRequest; response?: HttpResponse }[] = [];
 
   constructor(options: Pick<ResilienceOptions, 'client' | 'signal' | 'expected'>, learned: readonly LearnedWrite[]) {
     [this.#options, this.learned] = [options, learned];
-    this.#entries = learned.map(({ state, original, alsoNormal }) => ({
+    this.#entries = learned.map(({ state, original, alsoNormal, pagesBefore }) => ({
       state,
+      pagesBefore,
       alsoNormal,
       request: original?.request,
       successes: original ? [original.response] : [],
@@ -92,7 +97,7 @@ export class Writes {
 
   /** From now on, the responses of its reads stand for its changes in `store`. False if they already do, or it has none. */
   readBack(write: number, store: string): boolean {
-    if (this.hiddenStoreOf(write) !== undefined || !this.learned[write]?.reads().length) return false;
+    if (this.hiddenStoreOf(write) !== undefined || !this.readsOf(write).length) return false;
     Object.assign(this.#entries[write] ?? {}, { hiddenStore: store });
     return true;
   }
@@ -108,8 +113,8 @@ export class Writes {
   /** Adds a write that succeeds as `parent` does. Returns its number. */
   derive(parent: number, sent: ProjectRequest | FreshCopy | FollowUp, state: number): number {
     const how = sent instanceof ProjectRequest ? { request: sent } : 'of' in sent ? { followUp: sent } : { copy: sent };
-    const { successes = [], alsoNormal, hiddenStore, overtakers } = this.#entries[parent] ?? {};
-    const inherited = { successes, alsoNormal, hiddenStore, overtakers };
+    const { successes = [], alsoNormal, pagesBefore, hiddenStore, overtakers } = this.#entries[parent] ?? {};
+    const inherited = { successes, alsoNormal, pagesBefore, hiddenStore, overtakers };
     return this.#entries.push({ request: undefined, ...how, state, ...inherited }) - 1;
   }
 
@@ -125,7 +130,7 @@ export class Writes {
 
   prepare(copy: FreshCopy): Promise<Prepared | null> {
     return copy.prepare(markOf(this.#prefix, (this.#serial += 1)), async (request, original) => {
-      const response = await this.#fetch(request);
+      const response = await this.fetch(request);
       return response && compareResponse(response, [original]) !== 'failed' ? response : null;
     });
   }
@@ -160,9 +165,9 @@ export class Writes {
     write: number,
     { request, isRetry = false }: { request?: ProjectRequest; isRetry?: boolean } = {},
   ): Promise<{ response: Experiment['responses'][number]; headers: HttpResponse['headers'] }> {
-    const [chosen, exchange] = [Promise.resolve(request ?? this.#requestOf(write)), {}];
+    const [chosen, exchange] = [Promise.resolve(request ?? this.#requestOf(write)), { write }];
     this.#sent.push(exchange);
-    const pending = chosen.then((one) => (one ? this.#fetch(one, isRetry ? 1 : THROTTLED_ATTEMPTS) : null));
+    const pending = chosen.then((one) => (one ? this.fetch(one, isRetry ? 1 : THROTTLED_ATTEMPTS) : null));
     this.#responses.set(write, pending);
     const response = await pending;
     if (!response) return { response: { status: null, isAcknowledged: false }, headers: {} };
@@ -177,19 +182,20 @@ export class Writes {
     return { response: { status, isAcknowledged, ...(result === 'unusual' && { isUnusual: true }) }, headers };
   }
 
-  /** For each write of the last experiment, the message on the page to which it has redirected. */
+  /** For each write of the last experiment, the message on its page, or on that to which it has redirected. */
   async messages(): Promise<string[][]> {
     const messages: string[][] = [];
-    for (const { request, response } of this.#sent)
-      messages.push(request && response && response.status >= 300 ? await this.#messageOf(request, response) : []);
+    for (const { write, request, response } of this.#sent)
+      messages.push(request && response ? await this.#messageOf(write, request, response) : []);
     return messages;
   }
 
-  async #messageOf(request: ProjectRequest, response: HttpResponse): Promise<string[]> {
+  async #messageOf(write: number, request: ProjectRequest, response: HttpResponse): Promise<string[]> {
+    if (response.status < 300) return pageMessageOf(pageOf(response), this.#entries[write]?.pagesBefore?.() ?? []);
     const location = String(response.headers['location'] ?? '');
     const load = async (headers: HttpResponse['headers']): Promise<string | null> => {
       const spec = pageRequestOf(request.spec, { ...response, headers });
-      const page = spec && (await this.#fetch(new ProjectRequest(spec, request.target, [])));
+      const page = spec && (await this.fetch(new ProjectRequest(spec, request.target, [])));
       return page && page.status < 300 ? page.body : null;
     };
     // A message in a cookie would show again.
@@ -204,13 +210,19 @@ export class Writes {
     return response ? followUp.requestAfter(response) : undefined;
   }
 
+  /** A step of a fresh copy may only look like a query, and fill a cart in memory. */
+  readsOf(write: number): ProjectRequest[] {
+    const steps = new Set(this.#entries.flatMap(({ copy }) => copy?.steps ?? []).map(({ captured }) => captured));
+    return this.learned[write]?.reads((captured) => this.queries.has(captured) && !steps.has(captured)) ?? [];
+  }
+
   /** Sends the reads that may show the write's change. Each is sent twice, since a page may show a message only once. */
   async read(write: number): Promise<Read[]> {
     const reads: Read[] = [];
-    for (const request of this.learned[write]?.reads() ?? []) {
-      await this.#fetch(request);
+    for (const request of this.readsOf(write)) {
+      await this.fetch(request);
       const name = request.label.replace(/ [^/]*/, ' ');
-      reads.push({ service: request.target.service ?? HOST, name, response: await this.#fetch(request) });
+      reads.push({ service: request.target.service ?? HOST, name, response: await this.fetch(request) });
     }
     return reads;
   }
@@ -222,7 +234,7 @@ export class Writes {
   }
 
   /** Null if no response arrives. */
-  async #fetch(request: ProjectRequest, attempts = THROTTLED_ATTEMPTS): Promise<HttpResponse | null> {
+  async fetch(request: ProjectRequest, attempts = THROTTLED_ATTEMPTS): Promise<HttpResponse | null> {
     const { client, signal } = this.#options;
     for (let attempt = 1; ; attempt += 1) {
       const { nodes } = await client.call('cluster.picture', undefined);

@@ -10,7 +10,14 @@ import { PROGRAM_POLL } from '#scripts/test/timeouts.ts';
 import { docker } from '../tap/tapped-project.testing.ts';
 import { readOrThrow } from './reader.testing.ts';
 import { startServer, type TestServer } from './test-server.testing.ts';
-import { expectExactRestores, expectTrackedAddition, summaryOf, track, type Draw } from './tracker.testing.ts';
+import {
+  expectExactRestores,
+  expectFailingWrites,
+  expectTrackedAddition,
+  summaryOf,
+  track,
+  type Draw,
+} from './tracker.testing.ts';
 
 const NO_SYNC = '--innodb-flush-log-at-trx-commit=2 --sync-binlog=0';
 const SERVERS: Record<string, () => Promise<TestServer>> = {
@@ -151,6 +158,12 @@ describe.for(Object.entries(SERVERS))('%s', ([product, start]) => {
       await expect.poll(() => tracked.hasLockWait()).toBe(true);
       await Promise.all([app(release), waiting]);
     }
+  });
+
+  test('writes fail until that is ended, or its time is over', async () => {
+    const { app, tracked } = await setUp();
+    await app('CREATE TABLE tallies (n int)');
+    await expectFailingWrites(tracked, () => app('INSERT INTO tallies VALUES (1)'), 'ER_LOCK_WAIT_TIMEOUT');
   });
 
   test.for([[{ user: 'app' }, {}], [{ user: 'app' }]])(

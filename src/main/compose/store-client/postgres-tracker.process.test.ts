@@ -8,7 +8,14 @@ import pg from 'pg';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { TestPostgres } from '#containers/cluster/mirror/postgres.testing.ts';
 import { readOrThrow } from './reader.testing.ts';
-import { expectExactRestores, expectTrackedAddition, summaryOf, track, type Draw } from './tracker.testing.ts';
+import {
+  expectExactRestores,
+  expectFailingWrites,
+  expectTrackedAddition,
+  summaryOf,
+  track,
+  type Draw,
+} from './tracker.testing.ts';
 
 const SCHEMA = `
   CREATE SCHEMA billing;
@@ -172,6 +179,12 @@ test('a number that Orrery has lowered is restored', async () => {
     `CREATE TABLE coupons (code varchar(9) PRIMARY KEY, uses int); INSERT INTO coupons VALUES ('a', 7), ('it''s', 100)`,
   );
   await expectTrackedAddition(tracked);
+});
+
+test('writes fail until that is ended, or its time is over', async () => {
+  const { app, tracked } = await setUp();
+  await app.query('CREATE TABLE tallies (n int)');
+  await expectFailingWrites(tracked, () => app.query('INSERT INTO tallies VALUES (1)'), '40P01');
 });
 
 test('a wait for a lock is told from an open transaction', async () => {

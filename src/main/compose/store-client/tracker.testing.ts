@@ -90,3 +90,19 @@ export const summaryOf = (changes: readonly RowChange[]): string[] =>
         `${table}: ${[before, after].map((row) => (row ? Object.values(row).join() : '∅')).join(' → ')}`,
     )
     .toSorted();
+
+/** `write` adds one row. */
+export async function expectFailingWrites(
+  tracked: Tracked,
+  write: () => Promise<unknown>,
+  code: string,
+): Promise<void> {
+  await tracked.save();
+  await tracked.fail('db', 60_000);
+  await expect(write()).rejects.toMatchObject({ code });
+  await tracked.fail('db', 0);
+  await write();
+  expect(await tracked.changes()).toHaveLength(1);
+  await tracked.fail('db', 20);
+  await expect.poll(() => write().then(() => true)).toBe(true);
+}

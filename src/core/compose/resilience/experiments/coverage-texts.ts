@@ -34,6 +34,7 @@ export const coverageTexts: Record<ResilienceMessage['text'], Text> = {
     'elle a modifié {names} dans le test, et rien une fois répétée ; l’application s’en souvient peut-être en mémoire',
     'cambió {names} en la prueba, y nada al repetirse; quizá la aplicación la recuerde en memoria',
   ],
+  'resilience.write.untested.query': ['it only reads', 'elle ne fait que lire', 'solo lee'],
   'resilience.write.untested.nothing': [
     'it changes nothing that can be compared{names, select, none {} other { (what it changes in {names} varies)}}',
     'elle ne modifie rien de comparable{names, select, none {} other { (ce qu’elle modifie dans {names} varie)}}',

@@ -72,6 +72,11 @@ export class Values {
     return text.length > SHOWN_MAX ? `${text.slice(0, SHOWN_MAX - 1)}…` : text;
   }
 
+  /** Whether the value is JSON with this key. Its own quotes are escaped. */
+  hasKey(id: number, name: string): boolean {
+    return this.#texts[id]?.includes(`\\"${name}\\":`) === true;
+  }
+
   /** Leaves out entries that expire: they are caches, sessions and locks. */
   encode(rows: readonly RowChange[], { prepared = [], issued = [] }: Circumstances = {}): Change[] {
     const positions = new Map(

@@ -15,7 +15,7 @@ export const endsTransaction = ({ command }: Pick<UsualCall, 'command'>): boolea
   ENDS_TRANSACTION.test(command ?? '');
 export const createsKey = ({ command }: UsualCall): boolean =>
   /^(?:SET|H?SETNX|INCR|H?INCRBY|SADD|EVAL|EVALSHA)$/.test(command ?? '');
-export const setsExpiry = ({ command }: UsualCall): boolean => /^P?EXPIRE(?:AT)?$/.test(command ?? '');
+export const setsExpiry = ({ command }: ExperimentCall): boolean => /^P?EXPIRE(?:AT)?$/.test(command ?? '');
 export const isInsert = ({ command }: ExperimentCall): boolean => /^insert /i.test(command ?? '');
 /** Whether the call may use the table, also through a join, a subquery or a view. */
 export const uses = (call: ExperimentCall, table: string): boolean =>

@@ -83,6 +83,11 @@ const findings: Texts = {
     'Deux {request} réussissent là où une seule a encore sa place ; un client qui commence plus tard est refusé',
     'Dos {request} tienen éxito donde solo cabe una más; un cliente que empieza después es rechazado',
   ],
+  'resilience.write.seen.unusual': [
+    'That response was unusual; if it means failure, name a success with --expect',
+    'Cette réponse était inhabituelle ; si c’est un échec, décrivez un succès avec --expect',
+    'Esa respuesta fue inusual; si indica un fallo, describa un éxito con --expect',
+  ],
   'resilience.write.seen.also': ['Also: {names}', 'Également : {names}', 'También: {names}'],
   'resilience.write.when.cut-before': again(
     after([

@@ -278,6 +278,9 @@ function weaknessOf(experiments: Experiments, experiment: Recorded, cause: Cause
     ...cause,
     ...conditionsOf(experiments, experiment),
     ...(loser && { loser }),
+    ...(cause.kind === 'false-success' &&
+      responses[0]?.isAcknowledged &&
+      responses[0].isUnusual && { isUnusual: true }),
     said,
     when: whenOf(experiments, experiment),
     remedy: message(`resilience.write.fix.${remedy}`),

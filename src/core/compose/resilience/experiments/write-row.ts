@@ -52,6 +52,8 @@ export type WriteWeakness = Cause &
   Conditions & {
     /** The request that lost a race, failed, and kept some of its changes all the same. */
     loser?: string;
+    /** Set if a response that counts as a success differed from the normal ones. */
+    isUnusual?: true;
     said: ResilienceMessage;
     when: ResilienceMessage;
     remedy: ResilienceMessage;

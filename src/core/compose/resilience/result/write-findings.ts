@@ -124,6 +124,7 @@ export function writeFindingsOf(rows: readonly WriteRow[] = []): Finding[] {
   return causes.map((group) => {
     const [{ kind, places, requests, said, remedy, log, differences, runMs, edge, isShared, isInJob, trigger }] = group;
     const setup = group[0].setup && message(`resilience.write.setup.${group[0].setup}`);
+    const unusual = group[0].isUnusual && message('resilience.write.seen.unusual');
     const all = [...new Set(group.flatMap((one) => one.requests))];
     const others = all.filter((request) => !requests.includes(request));
     const faults = WRITE_FAULTS.filter((fault) => group.some((one) => one.fault === fault));
@@ -140,7 +141,7 @@ export function writeFindingsOf(rows: readonly WriteRow[] = []): Finding[] {
       isToReview: false,
       weaknesses: [],
       writes: { requests: all, faults, edge, places, differences, runMs, isShared: isShared === true },
-      seen: [said, ...(setup ? [setup] : []), ...(others.length > 0 ? [also] : [])],
+      seen: [said, setup, unusual, others.length > 0 && also].flatMap((one) => one || []),
       when: [...Map.groupBy(group, (one) => edgeText(one.edge)).values()]
         .slice(0, WHENS_MAX)
         .flatMap(([one]) => one?.when ?? []),

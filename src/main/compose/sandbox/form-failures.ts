@@ -1,4 +1,4 @@
-/** Recognizes a failure whose redirect looks like that of a success, by the message on the next page. */
+/** Recognizes a form's failure that has the status of a success, by its message. */
 import { isDeepStrictEqual } from 'node:util';
 import type { Experiment, ExperimentPlan } from '#core/compose/resilience/recording/experiment-events.ts';
 import { saysTheSame } from '#core/compose/workload/flash-message.ts';
@@ -6,7 +6,7 @@ import type { Writes } from './writes.ts';
 
 type Attempt = (plan: ExperimentPlan) => Promise<Experiment>;
 
-export class RedirectedFailures {
+export class FormFailures {
   readonly #writes: Pick<Writes, 'messages'>;
   readonly #attempt: Attempt;
   /** By state and write, its message without a fault. */
@@ -16,26 +16,32 @@ export class RedirectedFailures {
     [this.#writes, this.#attempt] = [writes, attempt];
   }
 
-  /** `suspect` must be the latest experiment. A response whose message no plain run has is not acknowledged. */
+  /** `suspect` must be the latest experiment. A response is not acknowledged if another message has taken the usual one's place. */
   async correct(plan: ExperimentPlan, suspect: Experiment): Promise<Experiment> {
     const messages = await this.#writes.messages();
     if (messages.length !== plan.sent.length || messages.flat().length === 0) return suspect;
-    const usual: string[] = [];
+    const usual: string[][] = [];
     for (const write of plan.sent) {
       const own = await this.#usualOf({ write: plan.write, sent: [write] });
       if (own === null) return suspect;
-      usual.push(...own);
+      usual.push(own);
     }
-    const unusual = messages.map((pieces) => pieces.filter((piece) => !usual.some((one) => saysTheSame(piece, one))));
+    const unusual = messages.map((pieces) =>
+      pieces.filter((piece) => !usual.flat().some((one) => saysTheSame(piece, one))),
+    );
     if (unusual.flat().length === 0) return suspect;
     // A session in memory also had the messages of earlier experiments.
     await this.#attempt(plan);
     const again = await this.#writes.messages();
-    const responses = suspect.responses.map((response, index) =>
-      unusual[index]?.some((piece) => again[index]?.includes(piece))
-        ? { ...response, isAcknowledged: false }
-        : response,
-    );
+    const responses = suspect.responses.map((response, index) => {
+      const [shown = [], own = []] = [again[index], usual[index]];
+      const kept = own.filter((one) => shown.some((piece) => saysTheSame(piece, one)));
+      // A message after a redirect includes its markup, and may be that of the other request.
+      const claimsSuccess =
+        kept.length > 0 && (Number(response.status) < 300 || (plan.sent.length === 1 && kept.length === own.length));
+      const hasFailed = !claimsSuccess && unusual[index]?.some((piece) => shown.includes(piece));
+      return hasFailed ? { ...response, isAcknowledged: false } : response;
+    });
     return { ...suspect, responses };
   }
 

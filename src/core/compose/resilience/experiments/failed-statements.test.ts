@@ -1,0 +1,44 @@
+import { expect, test } from 'vitest';
+import { retestedWrites, withRetests } from '../result/write-retest.ts';
+import { at, call, inserted, Notes } from './experiments.testing.ts';
+import { errorsOf } from './points.ts';
+import { optionalStepsOf } from './run-notes.ts';
+import { writeRowsOf } from './write-results.ts';
+
+const FAILED = call('INSERT items', { isUnserved: true });
+const callsOf = (text: string) => text.split(',').map((command) => (command === '!' ? { ...FAILED } : call(command)));
+const rows = [inserted('orders', { id: 1 }), inserted('items', { id: 1 })];
+const normal = { rows, calls: callsOf('BEGIN,DELETE drafts,INSERT orders,INSERT items,COMMIT,UPDATE orders') };
+const learned = () => new Notes([{ request: 'POST /', appended: [] }]).learn(0, normal);
+const plan = { write: 0, sent: [0], action: at('error', FAILED) };
+
+test('only a statement that changes rows inside a transaction is failed', () => {
+  const commands = errorsOf(learned().experiments.normalOf(0)).map(({ point }) => point.command);
+  expect(commands).toEqual(['INSERT orders', 'INSERT items']);
+});
+
+test.each([
+  ['SAVEPOINT,!,ROLLBACK,COMMIT', 1, null],
+  ['SAVEPOINT,!,ROLLBACK,COMMIT', 0, 'false-success'],
+  ['!,COMMIT', 0, 'false-success'],
+  ['!,COMMIT', 1, 'lost-work'],
+  ['SAVEPOINT,!,COMMIT', 1, 'lost-work'],
+  ['SAVEPOINT,!,ROLLBACK,BEGIN,INSERT orders,COMMIT', 1, 'lost-work'],
+])('a success after %s with %i of two rows', (rest, count, kind) => {
+  const notes = learned();
+  const seen = notes.run(plan, { rows: rows.slice(0, count), calls: callsOf(`BEGIN,INSERT orders,${rest}`) });
+  expect(notes.experiments.judge(seen).kind).toBe(kind);
+  expect(optionalStepsOf(notes.experiments)).toEqual(kind ? [] : ['POST / (INSERT items)']);
+});
+
+test.each([true, false])('a retest shows the fix only if the statement has failed again: %s', (isInForce) => {
+  const [before, after] = [learned(), learned()];
+  for (const _ of [1, 2]) before.run(plan, { rows: [] });
+  before.run({ write: 0, sent: [0] }, normal);
+  after.run({ ...plan, action: at('cut-before', FAILED) }, { rows: [], statuses: [500] });
+  after.run(plan, { ...normal, isInForce });
+  after.record({ type: 'write-tested', atMs: 0, write: 0, fault: 'cut' });
+  const retested = withRetests(writeRowsOf(before.experiments, 0), writeRowsOf(after.experiments, 0));
+  const { fixed, unconfirmed } = retestedWrites(retested);
+  expect([fixed.length, unconfirmed.length]).toEqual(isInForce ? [1, 0] : [0, 1]);
+});

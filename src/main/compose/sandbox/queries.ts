@@ -1,0 +1,45 @@
+/** An RPC interface sends its reads as POST too. Such a query may fill a cache, but its repeat writes nothing. */
+import { callKey, isWrite } from '#core/compose/resilience/experiments/normal-outcome.ts';
+import { endsTransaction, setsExpiry } from '#core/compose/resilience/experiments/points.ts';
+import type { ExperimentCall } from '#core/compose/resilience/recording/experiment-events.ts';
+import { kindOf, type Captured } from '#core/compose/workload/learned-requests.ts';
+import { restore, untilQuiet, type Bench } from './bench.ts';
+import type { Step } from './journey.ts';
+import { isQuick, requestOf } from './learned-writes.ts';
+
+/** Each is sent twice. */
+const TRIED_MAX = 200;
+
+/** A session may be prolonged, and a rate limit may count. A proxy or a service that passes the request on is judged by its own calls. */
+export function onlyReads(calls: readonly ExperimentCall[]): boolean {
+  const isHarmless = (call: ExperimentCall): boolean =>
+    endsTransaction(call) || setsExpiry(call) || call.command === 'INCR' || calls.some(({ from }) => from === call.to);
+  return calls.some(({ role }) => role === 'read') && calls.filter(isWrite).every(isHarmless);
+}
+
+async function isQuery(bench: Bench, state: number, captured: Captured): Promise<boolean> {
+  const { gates, writes } = bench;
+  const send = async (): Promise<boolean> => {
+    const response = await writes.fetch(requestOf(captured));
+    await untilQuiet(bench, 0);
+    return response?.status === captured.status;
+  };
+  const calls: ExperimentCall[] = [];
+  await restore(bench, state);
+  await send();
+  gates.decide = ({ call, isEntry }) => {
+    if (!isEntry && !(isWrite(call) && gates.background.has(callKey(call)))) calls.push(call);
+    return 'pass';
+  };
+  return (await send().finally(() => (gates.decide = () => 'pass'))) && onlyReads(calls);
+}
+
+export async function findQueries(bench: Bench, steps: readonly Step[]): Promise<Set<Captured>> {
+  const queries = new Set<Captured>();
+  for (const { captured, state } of steps.filter(({ changed }) => changed.length === 0).slice(0, TRIED_MAX)) {
+    if (captured?.method !== 'POST' || kindOf(captured) !== 'write' || !isQuick(captured)) continue;
+    // A state that cannot be restored is reported in the row of its own write.
+    if (await isQuery(bench, state, captured).catch(() => false)) queries.add(captured);
+  }
+  return queries;
+}
