@@ -23,6 +23,8 @@ export type Step = {
   captured: Captured | null;
   appended: string[];
   changed: string[];
+  /** Set if only jobs have written meanwhile. */
+  isIdle?: boolean;
   records?: StoredRecords;
   /** The states that it gave to existing rows, and the numbers that it lowered. */
   transitions?: string[];
@@ -89,6 +91,8 @@ export class Journey {
   readonly #named = new Map<string, NamedStep>();
   #turn: Promise<unknown> = Promise.resolve();
   #failure: unknown = null;
+  /** When a request last wrote, other than over HTTP. */
+  #writtenMs = 0;
   /** The state after the last write. */
   #state: number;
 
@@ -131,6 +135,7 @@ export class Journey {
   }
 
   #log({ call, isEntry }: SeenCall): 'pass' {
+    if (call.role === 'write' && !call.isJob && !call.isHttp) this.#writtenMs = Date.now();
     if (!isEntry && call.role === 'write' && this.calls.length < CALLS_MAX) this.calls.push({ call, atMs: Date.now() });
     return 'pass';
   }
@@ -177,6 +182,7 @@ export class Journey {
     [step.changed, step.appended] = [placesIn(changes), appendedIn(changes)];
     [step.keptColumns, step.transitions] = [keptColumnsIn(changes), transitionsIn(changes)];
     step.rewritten = [...new Set([...(step.rewritten ?? []), ...rewrittenIn(changes)])];
+    step.isIdle = this.#writtenMs < (step.sentMs ?? 0);
     this.#state = await this.#stores.save();
     step.stateAfter = this.#state;
     this.#onChange();

@@ -228,9 +228,11 @@ class Trial {
   }
 
   async #kill(response: Promise<Response>): Promise<void> {
-    const node = (await this.#untilReached(response))?.caller;
-    if (!node) return this.release();
-    await this.#bench.services.kill(node);
+    const held = await this.#untilReached(response);
+    if (!held?.caller) return this.release();
+    // A relay that dies before it has cleared its outbox would deliver a lost job again.
+    if (held.call.isJob) await untilQuiet(this.#bench, 0);
+    await this.#bench.services.kill(held.caller);
     this.#isInForce = true;
     this.#hold.release('cut-before');
     await this.#bench.services.awaitRunning();

@@ -3,7 +3,7 @@ import { compareResponse } from '#core/compose/resilience/recording/response-cla
 import { englishText } from '#core/compose/resilience/texts/texts.ts';
 import type { Captured } from '#core/compose/workload/learned-requests.ts';
 import type { Step } from './journey.ts';
-import { writesOf } from './learned-writes.ts';
+import { possibleQueriesIn, writesOf } from './learned-writes.ts';
 
 function step(line: string, changed: string[] = [], appended: string[] = [], body = '{"text":"a"}'): Step {
   const [method = '', target = ''] = line.split(' ');
@@ -118,4 +118,10 @@ test('the 501st write is listed, and not tested', () => {
     'POST web:80/save (500)',
     'POST web:80/save (501): a run tests at most 500 writes',
   ]);
+});
+
+test('a poll beside a job may be a query, and the repeat of a write may not', () => {
+  const polls = [step('POST /status'), { ...step('POST /status', ['reports']), isIdle: true }];
+  const others = [step('POST /hook', ['events']), step('POST /hook'), step('PUT /note')];
+  expect(possibleQueriesIn([...others, ...polls])).toEqual(polls);
 });

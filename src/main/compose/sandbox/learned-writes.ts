@@ -142,8 +142,16 @@ function historyOf(steps: readonly Step[], writes: readonly Noted[]): History {
   return new Map(entries.toSorted(([a], [b]) => a.captured.startUs - b.captured.startUs));
 }
 
-export const isQuick = ({ startUs, endUs }: Captured): boolean => endUs - startUs < READ_US_MAX;
+const isQuick = ({ startUs, endUs }: Captured): boolean => endUs - startUs < READ_US_MAX;
 export const isQuickRead = (captured: Captured): boolean => kindOf(captured) === 'read' && isQuick(captured);
+
+/** The POSTs of a kind that has never stored anything. The repeat of a webhook only reads too, but would write in another state. */
+export function possibleQueriesIn(steps: readonly Step[]): Step[] {
+  const posts = steps.filter(({ captured }) => captured?.method === 'POST' && kindOf(captured) === 'write');
+  return [...Map.groupBy(labelled(posts), ({ label, step }) => label + wordsOf(step)).values()]
+    .filter((same) => same.every(({ step }) => step.isIdle === true || step.changed.length === 0))
+    .flatMap((same) => same.flatMap(({ step }) => (step.captured && isQuick(step.captured) ? step : [])));
+}
 
 /** The nearest first, and those after the write before the earlier ones. A read that fills a cache stores something too. */
 function readsAround(history: History, write: Noted, isQuery?: IsQuery): ProjectRequest[] {

@@ -2,10 +2,10 @@
 import { callKey, isWrite } from '#core/compose/resilience/experiments/normal-outcome.ts';
 import { endsTransaction, setsExpiry } from '#core/compose/resilience/experiments/points.ts';
 import type { ExperimentCall } from '#core/compose/resilience/recording/experiment-events.ts';
-import { kindOf, type Captured } from '#core/compose/workload/learned-requests.ts';
+import type { Captured } from '#core/compose/workload/learned-requests.ts';
 import { restore, untilQuiet, type Bench } from './bench.ts';
 import type { Step } from './journey.ts';
-import { isQuick, requestOf } from './learned-writes.ts';
+import { possibleQueriesIn, requestOf } from './learned-writes.ts';
 
 /** Each is sent twice. */
 const TRIED_MAX = 200;
@@ -28,7 +28,7 @@ async function isQuery(bench: Bench, state: number, captured: Captured): Promise
   await restore(bench, state);
   await send();
   gates.decide = ({ call, isEntry }) => {
-    if (!isEntry && !(isWrite(call) && gates.background.has(callKey(call)))) calls.push(call);
+    if (!isEntry && !call.isJob && !(isWrite(call) && gates.background.has(callKey(call)))) calls.push(call);
     return 'pass';
   };
   return (await send().finally(() => (gates.decide = () => 'pass'))) && onlyReads(calls);
@@ -36,10 +36,9 @@ async function isQuery(bench: Bench, state: number, captured: Captured): Promise
 
 export async function findQueries(bench: Bench, steps: readonly Step[]): Promise<Set<Captured>> {
   const queries = new Set<Captured>();
-  for (const { captured, state } of steps.filter(({ changed }) => changed.length === 0).slice(0, TRIED_MAX)) {
-    if (captured?.method !== 'POST' || kindOf(captured) !== 'write' || !isQuick(captured)) continue;
+  for (const { captured, state } of possibleQueriesIn(steps).slice(0, TRIED_MAX)) {
     // A state that cannot be restored is reported in the row of its own write.
-    if (await isQuery(bench, state, captured).catch(() => false)) queries.add(captured);
+    if (captured && (await isQuery(bench, state, captured).catch(() => false))) queries.add(captured);
   }
   return queries;
 }

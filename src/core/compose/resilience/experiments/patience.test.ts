@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { at, call, inserted, Notes } from './experiments.testing.ts';
 import { areComplete, backoffMs, patienceMs } from './patience.ts';
 import { killsOf } from './points.ts';
@@ -112,4 +112,27 @@ test('a lost response is watched until the sweep has taken its row', () => {
     return backoffMs(notes.experiments.normalOf(0), cut, swept);
   });
   expect(waits).toEqual([100_000, 0]);
+});
+
+describe('a worker that relays an outbox to its own queue', () => {
+  const job = (command: string, to = 'db') => call(command, { from: 'worker', to, isJob: true });
+  const [push, clear] = [{ ...job('LPUSH', 'redis'), write: 'once' as const }, job('DELETE outbox')];
+  const calls = [order, call('INSERT outbox'), push, clear, job('UPDATE orders'), job('LREM', 'redis')];
+  const notes = newNotes().learn(0, { rows, calls });
+  const normal = notes.experiments.normalOf(0);
+
+  test('is also killed before the work of the job', () => {
+    const kills = killsOf(normal, (service) => service === 'worker');
+    expect(kills.map(({ point }) => point.command)).toEqual(['DELETE outbox', 'UPDATE orders', 'LREM']);
+  });
+
+  test('is awaited while the row stays in the outbox', () => {
+    const cut = calls.map((one) => (one === clear ? { ...one, isUnserved: true as const } : one));
+    const waits = [[...rows, inserted('outbox', { id: 1 })], rows].map((left) => {
+      const seen = notes.run({ write: 0, sent: [0], action: at('cut-before', clear) }, { rows: left, calls: cut });
+      const circumstances = { arrivalMs: undefined, hasWaited: false, isKnown: false, slowestRecoveryMs: 0 };
+      return patienceMs(normal, seen, notes.experiments.judge(seen), circumstances);
+    });
+    expect(waits).toEqual([10_000, 300]);
+  });
 });

@@ -189,8 +189,9 @@ export function patienceMs(
     return hasLeftAnything(normal, experiment) ? usualMs : 0;
   // A job that has not ended will run again, and may then repeat its work.
   const last = normal.calls.findLast((call) => call.isJob && isWrite(call));
+  const hasLeftRow = remarks.some(({ store }) => !normal.isQueue(store));
   const isPending = unservedIn(normal, experiment).some(
-    (call) => call === last || (isKill && call.isJob && isFaulted(experiment, call)),
+    (call) => call === last || (call.isJob && isFaulted(experiment, call) && (isKill || hasLeftRow)),
   );
   // A fault may have started the job a second time. That run must not end in the next experiment.
   const rerunMs = experiment.action ? progressMs(experiment, usualMs) + usualMs / 2 : 0;

@@ -10,12 +10,16 @@ type Unit = { calls: UsualCall[]; last: UsualCall };
 const ENDS_TRANSACTION = /^(?:COMMIT|END|EXEC|ROLLBACK|DISCARD|commit|abortTransaction)/;
 /** A call in a loop is sampled: only its first occurrences are tested. */
 const LOOP_ITEMS_MAX = 2;
+/** An outbox, a broker, and the first place of the job itself. */
+const RELAYED_PLACES_MAX = 3;
 
 export const endsTransaction = ({ command }: Pick<UsualCall, 'command'>): boolean =>
   ENDS_TRANSACTION.test(command ?? '');
 export const createsKey = ({ command }: UsualCall): boolean =>
   /^(?:SET|H?SETNX|INCR|H?INCRBY|SADD|EVAL|EVALSHA)$/.test(command ?? '');
 export const setsExpiry = ({ command }: ExperimentCall): boolean => /^P?EXPIRE(?:AT)?$/.test(command ?? '');
+const mayOnlyCache = (call: UsualCall): boolean =>
+  setsExpiry(call) || /^(?:DEL|UNLINK|SET|SETEX|INCR)$/.test(call.command ?? '');
 export const isInsert = ({ command }: ExperimentCall): boolean => /^insert /i.test(command ?? '');
 /** Whether the call may use the table, also through a join, a subquery or a view. */
 export const uses = (call: ExperimentCall, table: string): boolean =>
@@ -353,9 +357,10 @@ function keyEndOf(normal: NormalOutcome): Unit | undefined {
 }
 
 /**
- * A restart takes seconds, so each service is killed at most five times: after the request's first step, which may take a lock,
+ * A restart takes seconds, so a service is killed only at a few calls: after the request's first step, which may take a lock,
  * after its first one that stays, before it ends a key, before its job's first write, and before the job is acknowledged.
- * That is the first call to its queue after its work; later ones wait for the next job.
+ * That is the first call to its queue after its work; later ones wait for the next job. A worker may first relay the job from
+ * an outbox to a queue, so it is then also killed before it writes to the next places.
  */
 export function killsOf(normal: NormalOutcome, canKill: (service: string) => boolean): Action[] {
   const units = unitsOf(normal).filter((unit) => matters(normal, unit));
@@ -364,13 +369,21 @@ export function killsOf(normal: NormalOutcome, canKill: (service: string) => boo
   const stays = ({ calls }: Unit): boolean =>
     calls.some((call) => normal.effect.some(({ table }) => table === tableOf(call)));
   const isWork = ({ last }: Unit): boolean => !normal.isQueue(last.to);
+  const mayRelay = ({ last: { to, isHttp } }: Unit): boolean =>
+    (normal.isQueue(to) || (normal.isUnreadable(to) && !isHttp)) &&
+    !request.some(({ last }) => last.to === to && !mayOnlyCache(last));
+  const placeIn = ({ calls: [first], last }: Unit): string => `${last.to} ${tableOf(first ?? last)}`;
+  const firstWorkOf = (own: Unit[]): Unit[] =>
+    [...Map.groupBy(own.filter(isWork), placeIn).values()]
+      .slice(0, own.some(mayRelay) ? RELAYED_PLACES_MAX : 1)
+      .flatMap((same) => same.slice(0, 1));
   const chosen = [
     ...[0, Math.max(0, request.findIndex(stays))].flatMap((step) =>
       byService(request.slice(step + 1)).map((own) => own[0]),
     ),
     keyEndOf(normal),
     ...byService(job).flatMap((own) => [
-      own.find(isWork),
+      ...firstWorkOf(own),
       (own.some(isWork) && own[own.findLastIndex(isWork) + 1]) || own.at(-1),
     ]),
   ];
