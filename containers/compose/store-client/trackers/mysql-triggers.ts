@@ -5,9 +5,13 @@ import { isTrackingName } from '../readers/table-names.ts';
 import { errorNumberOf, isApplications, packedColumns, quote, type Query, type Table } from './mysql-tables.ts';
 import { NOT_PERMITTED } from './tracker.ts';
 
-/** Set in the tracker's sessions. MySQL cannot disable a trigger. */
-export const RESTORING = `@${TRACKING_NAMESPACE}`;
-const GUARD = `IF ${RESTORING} IS NULL THEN`;
+/**
+ * MySQL cannot disable a trigger, so an odd value of a harmless setting marks the tracker's sessions. A user variable would not do:
+ * without a binary log, a cached trigger reads that of an earlier session if its own has none.
+ */
+const MARK = '@@session.group_concat_max_len';
+export const [RESTORING, NOT_RESTORING] = [`${MARK} = 7411007`, `${MARK} = DEFAULT`];
+const GUARD = `IF NOT (${RESTORING}) THEN`;
 
 /** While a session holds this lock, each write fails. A signal undoes only its statement, as a timeout does and a deadlock does not. */
 export const FAILURE_LOCK = `'${TRACKING_NAMESPACE}'`;

@@ -10,7 +10,7 @@ import { pairRows } from './cells.ts';
 import { addCounts, copyRows, writeCounts, type Counts, type Difference, type Source } from './mysql-shadows.ts';
 import { MysqlSources } from './mysql-sources.ts';
 import { errorNumberOf, isApplications, packedColumns, quote, rowOf, type Query, type Table } from './mysql-tables.ts';
-import { FAILURE_LOCK, RESTORING } from './mysql-triggers.ts';
+import { FAILURE_LOCK, NOT_RESTORING, RESTORING } from './mysql-triggers.ts';
 import { StateTree, type Route } from './state-tree.ts';
 import {
   BUSY,
@@ -31,7 +31,7 @@ import {
 const SESSION = `
   SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED;
   SET sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES', time_zone = '+00:00', autocommit = 1, foreign_key_checks = 0,
-    sql_safe_updates = 0, sql_select_limit = 18446744073709551615, ${RESTORING} = 1,
+    sql_safe_updates = 0, sql_select_limit = 18446744073709551615, ${RESTORING},
     lock_wait_timeout = ${WAIT_MS / 1_000}, innodb_lock_wait_timeout = ${WAIT_MS / 1_000}
     /*!80003 , information_schema_stats_expiry = 0, max_execution_time = 0 */ /*M! , max_statement_time = 0, check_constraint_checks = 0 */`;
 const SNAPSHOT = 'SET TRANSACTION ISOLATION LEVEL REPEATABLE READ; START TRANSACTION WITH CONSISTENT SNAPSHOT';
@@ -278,7 +278,7 @@ class MysqlTracker implements Tracker {
         .map(({ name }) => `${quote(name)} = ${quote(name)} + ${amounts[name]}`);
       const matches = Object.entries(key).map(([name, value]) => `${quote(name)} = ${escape(value)}`);
       const update = `UPDATE ${from} SET ${sums.join()} WHERE ${matches.join(' AND ')}`;
-      if (sums.length > 0) await query(`SET ${RESTORING} = NULL; ${update}; SET ${RESTORING} = 1`);
+      if (sums.length > 0) await query(`SET ${NOT_RESTORING}; ${update}; SET ${RESTORING}`);
     });
   }
 

@@ -138,6 +138,21 @@ describe.for(Object.entries(SERVERS))('%s', ([product, start]) => {
     expect(tracked.tables).toContainEqual({ store: 'db', table: 'orders', references: { user_id: 'users' } });
   });
 
+  test('a trigger that a restore has skipped still fires in each later session, without a binary log', async () => {
+    const { app, tracked } = await setUp();
+    await app('CREATE TABLE tallies (n int PRIMARY KEY); INSERT INTO tallies VALUES (1)');
+    const state = await tracked.save();
+    await app('INSERT INTO tallies VALUES (2)');
+    // Every 16th session shares the tracker's table cache.
+    for (let sessions = 0; sessions < 20; sessions += 1) {
+      await tracked.restore(state);
+      await (
+        await connect('root')
+      )('SET sql_log_bin = 0; DELETE FROM shop.tallies WHERE n = 1');
+      expect(await tracked.changes()).toHaveLength(1);
+    }
+  });
+
   test('a number that Orrery has lowered is restored', async () => {
     const { app, tracked } = await setUp();
     await app(
