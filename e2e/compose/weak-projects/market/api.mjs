@@ -3,6 +3,7 @@ import { randomUUID } from 'node:crypto';
 import http from 'node:http';
 import { text } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
+import { bankRoutes } from './bank.mjs';
 import { clinicRoutes } from './clinic.mjs';
 import { created, first, isFixed, isUnavailable, onReplica, sql, transaction } from './database.mjs';
 import { dinerRoutes } from './diner.mjs';
@@ -56,6 +57,7 @@ const admit = (table, id, person) =>
   });
 
 const routes = {
+  ...bankRoutes,
   ...clinicRoutes,
   ...dinerRoutes,
   ...guestbookRoutes,

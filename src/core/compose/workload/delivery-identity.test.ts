@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { hasOwnIdentity } from './delivery-identity.ts';
+import { hasOwnIdentity, identityFieldsOf, withOtherIdentity } from './delivery-identity.ts';
 import type { Captured } from './learned-requests.ts';
 
 const request = (body: unknown, headers: [string, string][] = [], more = {}) =>
@@ -30,4 +30,16 @@ test.each([
 test('an id that an earlier response supplied names a record', () => {
   const earlier = request({}, [], { startUs: 1, response: { body: `{"id":"${ID}"}` } });
   expect(hasOwnIdentity(request({ id: ID }), [earlier])).toBe(false);
+});
+
+test('another identity keeps the format of a long id, and the ids that responses have supplied', () => {
+  const sent = request({ id: ID, order: 'ord_7', charge: 'ch_1' }, [['X-Signature', 'a1']]);
+  const earlier = request({}, [], { startUs: 1, response: { body: '{"id":"ord_7"}' } });
+  const others = identityFieldsOf(sent, [earlier]).map((fields) => withOtherIdentity(sent, fields, '99'));
+  expect(others.map(({ body }) => Object.values(JSON.parse(body)).join(' '))).toEqual([
+    'evt_1a2b3c4d5e99 ord_7 ch_1',
+    `${ID} ord_7 ch_199`,
+    'evt_1a2b3c4d5e99 ord_7 ch_199',
+  ]);
+  expect(others[0]?.headers).toEqual(sent.headers);
 });

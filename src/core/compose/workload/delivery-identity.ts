@@ -1,6 +1,7 @@
 /** Tells a request that names itself, and so must take effect once however often it is delivered. Pure. */
+import { isToken, replaceFields, type BodyField } from './body-fields.ts';
 import { parseJson } from './json-text.ts';
-import { isAuthenticated, type Captured } from './learned-requests.ts';
+import { fieldsIn, isAuthenticated, type Captured } from './learned-requests.ts';
 
 const IDENTITY_HEADER = /idempotency|signature|hmac|delivery|(?:webhook|event)-id/i;
 const [IDEMPOTENCY_FIELD, DELIVERY_FIELD] = [/^idempotency_?key$/i, /^(?:webhook|event|delivery)_?id$/i];
@@ -9,20 +10,50 @@ const GENERATED_ID = /^(?=.*\d)(?=.*[a-z])[\w-]{12,}$/i;
 /** A smoke test may give a webhook a short one, such as `evt_1`. */
 const TYPED_ID = /^(?=.*\d)(?=.*[a-z])[\w-]+$/i;
 
+const OWN_IDS_MAX = 3;
+
+const isSupplied = (id: string, { startUs }: Captured, earlier: readonly Captured[]): boolean =>
+  earlier.some((other) => other.startUs < startUs && other.response.body?.includes(id));
+
 /** An id counts unless one of the `earlier` responses supplied it. */
 export function hasOwnIdentity(request: Captured, earlier: readonly Captured[]): boolean {
-  const { headers, body, startUs, target } = request;
+  const { headers, body, target } = request;
   if (headers.some(([name]) => IDENTITY_HEADER.test(name))) return true;
   const fields = Object(parseJson(body)) as Record<string, unknown>;
   const isWebhook = /hook/i.test(target);
   const isOwn = (id: unknown): boolean =>
-    typeof id === 'string' &&
-    (isWebhook ? TYPED_ID : GENERATED_ID).test(id) &&
-    !earlier.some((other) => other.startUs < startUs && other.response.body?.includes(id));
+    typeof id === 'string' && (isWebhook ? TYPED_ID : GENERATED_ID).test(id) && !isSupplied(id, request, earlier);
   return Object.entries(fields).some(([name, value]) => {
     if (name === 'id') return fields['method'] === undefined && isOwn(value);
     if (IDEMPOTENCY_FIELD.test(name)) return Boolean(value);
     // In a user's request, an event is more likely a concert.
     return DELIVERY_FIELD.test(name) && (isWebhook || !isAuthenticated(request)) && isOwn(value);
   });
+}
+
+const isIdHeader = (name: string): boolean => IDENTITY_HEADER.test(name) && !/signature|hmac/i.test(name);
+
+/**
+ * The sets of fields that may tell this request from another of its kind, beside its headers. An id that no response has supplied
+ * may also name a record of the seed data, so each is tried alone too. A form gets its key from its page.
+ */
+export function identityFieldsOf(request: Captured, earlier: readonly Captured[]): BodyField[][] {
+  const isOwn = ({ name, value }: BodyField): boolean =>
+    IDEMPOTENCY_FIELD.test(name) || (TYPED_ID.test(value) && !isToken(name) && !isSupplied(value, request, earlier));
+  const own = fieldsIn(request).filter(isOwn).slice(0, OWN_IDS_MAX);
+  return [
+    ...(request.headers.some(([name]) => isIdHeader(name)) ? [[]] : []),
+    ...own.map((field) => [field]),
+    ...(own.length > 1 ? [own] : []),
+  ];
+}
+
+/** A long id keeps its format, as a UUID must. */
+export function withOtherIdentity(request: Captured, fields: readonly BodyField[], digits: string): Captured {
+  const renew = (id: string): string => (GENERATED_ID.test(id) ? id.slice(0, -digits.length) : id) + digits;
+  return {
+    ...request,
+    headers: request.headers.map(([name, value]) => [name, isIdHeader(name) ? renew(value) : value]),
+    body: replaceFields(request.body, fields, ({ value }) => renew(value)),
+  };
 }

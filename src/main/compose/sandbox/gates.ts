@@ -190,6 +190,8 @@ export class Gates {
     const open = this.#open.get(key);
     if (open && hash) open.seen.call.hash = hash;
     if (open && hasFailed) open.seen.hasFailed = true;
+    // Some clients close the connection in place of a rollback.
+    if (open && hasFailed && !open.seen.call.isJob) this.#transactions.release(open.seen.call, true, Date.now());
     if (open?.isAwaited) this.#activeMs = Date.now();
     open?.end();
     this.#open.delete(key);

@@ -24,8 +24,8 @@ export class OpenTransactions {
     return transaction.hasWritten;
   }
 
-  release({ connection }: ExperimentCall, isCut: boolean, nowMs: number): void {
-    if (isCut) this.#open.delete(connection);
+  release({ connection }: ExperimentCall, hasFailed: boolean, nowMs: number): void {
+    if (hasFailed) this.#open.delete(connection);
     Object.assign(this.#open.get(connection) ?? {}, { activeMs: nowMs });
   }
 

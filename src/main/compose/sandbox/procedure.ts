@@ -24,6 +24,7 @@ import {
   optionalStepsOf,
   orderedDeliveriesOf,
   strandedByCuts,
+  unguardedTransitionsOf,
 } from '#core/compose/resilience/experiments/run-notes.ts';
 import { listOf } from '#core/compose/resilience/experiments/write-results.ts';
 import { message, timed, type ResilienceMessage } from '#core/compose/resilience/message.ts';
@@ -74,6 +75,8 @@ export class Procedure {
     for (const names of ignoredStatusesOf(experiments)) this.#note(message('resilience.write.status', names));
     const optional = optionalStepsOf(experiments).join(', ');
     if (optional) this.#note(message('resilience.write.optional', { names: optional }));
+    const unguarded = unguardedTransitionsOf(experiments).join(', ');
+    if (unguarded) this.#note(message('resilience.write.unguarded', { names: unguarded }));
     const encrypted = listOf(encryptedEdgesOf(experiments));
     if (encrypted) this.#note(message('resilience.write.encrypted', { names: encrypted }));
     await replicas.stopSurplus();

@@ -12,6 +12,7 @@ import {
 } from '#core/compose/resilience/experiments/points.ts';
 import { readsShowing, showsSecond } from '#core/compose/resilience/experiments/stale-reads.ts';
 import type { Experiment } from '#core/compose/resilience/recording/experiment-events.ts';
+import { nearDuplicatesOf, stopsDuplicate } from './near-duplicates.ts';
 import type { Context, Tester } from './tester.ts';
 import { besideSibling, raceClients, type Gap } from './two-clients.ts';
 import {
@@ -113,9 +114,24 @@ export class Races {
     for (const variant of [...variants, reworded])
       if (variant !== null && !(await this.run(write, variant))) gaps.add('one-client');
     await this.#raceOtherField(write);
+    await this.#raceNearDuplicates(write);
     for (const other of [...withOtherChoices(this.#context, write), ...withOtherKey(this.#context, write)])
       if ((await this.#departuresOf(write, other)).length > 0) await this.run(write, other);
     return gaps;
+  }
+
+  async #raceNearDuplicates(write: number): Promise<void> {
+    const { experiments } = this.#context;
+    const [inTurn] = experiments.like({ write, sent: [write, write] });
+    if (!experiments.hasIdentity(write) && !(inTurn && stopsDuplicate(this.#context, inTurn))) return;
+    // If two equal ones get through, these would only show the same again.
+    if (
+      experiments
+        .from(write)
+        .some((one) => isRace(one) && one.sent[1] === one.sent[0] && experiments.causesOf(one).length > 0)
+    )
+      return;
+    for await (const other of nearDuplicatesOf(this.#context, write)) await this.run(write, other);
   }
 
   /** Empty if the application ignores what tells the variant from the write. */

@@ -12,6 +12,7 @@ import type { ProjectRequest } from '../resilience/project-request.ts';
 import { IDLE_MS, QUIET_MS, restore, untilQuiet } from './bench.ts';
 import { ownCartsOf, siblingsOf, type FreshCopy } from './fresh-copies.ts';
 import { atLastItem, findLimits } from './lowered-limits.ts';
+import { otherIdentitiesOf } from './near-duplicates.ts';
 import { otherUsersOf, type OtherUser } from './other-users.ts';
 import type { Context, Tester } from './tester.ts';
 import { derive, inState, type Pair } from './variants.ts';
@@ -75,8 +76,8 @@ function clientOf({ bench: { writes } }: Context, write: number, ...copies: Fres
 }
 
 /**
- * The clients that share the smoke test's record, such as its show. The cheapest first: with the same request, with other
- * texts, and with another record of their own, such as a member.
+ * The clients that share the smoke test's record, such as its show. The cheapest first: with the same request, with another
+ * identity, with other texts, and with another record of their own, such as a member.
  */
 function sharingClientsOf(context: Context, write: number): Client[] {
   const { writes } = context.bench;
@@ -89,6 +90,7 @@ function sharingClientsOf(context: Context, write: number): Client[] {
   const isShared = ({ noted, carried }: Step): boolean =>
     suppliers.includes(noted) ? limited.includes(noted) : carried.some(({ source }) => limited.includes(source));
   const copies = [
+    ...otherIdentitiesOf(learned),
     ...[...learned.freshCopies()].filter(({ steps }) => steps.length === 0),
     ...(template && limited.length > 0 ? ownCartsOf(template.history, template, isShared) : []),
   ];
@@ -306,6 +308,11 @@ export async function raceClients(
   const gaps = new Set<Gap>(own ? ['unrestored'] : []);
   for (const start of lastItems) if (!(await racesAny('last-item', [start]))) gaps.add('one-client');
   for (const start of others) if (!(await racesAny('records', [start]))) gaps.add('one-client');
+  // Two equal cards share their unique title, which hides that two different ones take the same position.
+  const distinct = searches.find(({ client, repeats }) => !own && repeats && client.copy?.steps.length === 0);
+  if (distinct && !(await racesAny('texts', [besideFirst(distinct.client)]))) gaps.add('one-client');
+  if (context.experiments.hasIdentity(write) && searches[0]?.repeats === null && !searches[0].start)
+    gaps.add('one-client');
   for (const some of users)
     if (!(await racesAny('users', clientsOf(some).map(besideFirst))))
       gaps.add(some.length > 0 ? 'one-client' : 'one-user');

@@ -105,6 +105,11 @@ export const coverageTexts: Record<ResilienceMessage['text'], Text> = {
     'après une erreur, ces requêtes reviennent à un point de sauvegarde et réussissent sans cette étape ; vérifiez qu’elle est facultative : {names}',
     'tras un error, estas peticiones vuelven a un punto de guardado y tienen éxito sin ese paso; compruebe que es opcional: {names}',
   ],
+  'resilience.write.unguarded': [
+    'a repeat of these requests moves an amount again, although their record already has its new state; unless that is intended, check the state first: {names}',
+    'répétées, ces requêtes modifient de nouveau un montant alors que leur enregistrement a déjà son nouvel état ; si ce n’est pas voulu, vérifiez d’abord l’état : {names}',
+    'al repetirse, estas peticiones cambian otra vez un importe aunque su registro ya tiene el nuevo estado; si no es intencionado, compruebe antes el estado: {names}',
+  ],
   'resilience.write.status': [
     '{request} copes with a lost connection to {service}, but ends with wrong data if {command} gets status 503. Unless {service} never sends an error, check that status',
     '{request} supporte une connexion perdue vers {service}, mais laisse des données incorrectes si {command} reçoit le statut 503. Vérifiez ce statut, sauf si {service} ne renvoie jamais d’erreur',

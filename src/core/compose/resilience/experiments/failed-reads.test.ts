@@ -113,3 +113,14 @@ test.each([
   notes.record({ type: 'write-tested', atMs: 0, write: 0, fault: 'cut' });
   expect(writeRowsOf(notes.experiments, 0)[0]?.cells).toMatchObject([{ fault: 'cut', state }]);
 });
+
+test('a job that gives up after a failed read has lost its work, and has used no fallback', () => {
+  const [flag, lookup] = [call('UPDATE users'), call('SELECT users', JOB)];
+  const notes = learned([flag, lookup, call('INSERT exports', JOB)], [inserted('exports', { id: 1 })]);
+  const rows = [updated('users', { id: 1, exporting: false }, { exporting: true })];
+  const calls = [flag, { ...lookup, isUnserved: true as const }];
+  const { kind, trigger } = notes.experiments.judge(
+    notes.run({ write: 0, sent: [0], action: cutOf(lookup) }, { rows, calls }),
+  );
+  expect([kind, trigger]).toEqual(['false-success', undefined]);
+});

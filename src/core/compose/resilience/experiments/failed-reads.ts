@@ -113,6 +113,14 @@ export function judgeFailedRead(normal: NormalOutcome, experiment: Experiment): 
   const usual = judgeSingle(normal, experiment);
   const { action } = experiment;
   if (!action || action.isInRepeat || !goesOnWithoutRead(normal, experiment)) return usual;
+  // A job that gives up leaves what its request has stored, which is no fallback.
+  const later = experiment.calls.slice(experiment.calls.findIndex(({ isUnserved }) => isUnserved));
+  if (
+    meetsJob(normal, experiment) &&
+    usual.kind &&
+    !later.some((call) => isWrite(call) && !endsTransaction(call) && !normal.isQueue(call.to))
+  )
+    return usual;
   // The row of a job that has failed says so, and its progress of zero is no fallback.
   const failed = meetsJob(normal, experiment) ? usual.differences.filter(isOtherState).map(placeOf) : [];
   const isDamage = (one: Difference): boolean => {

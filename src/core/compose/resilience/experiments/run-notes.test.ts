@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { Notes, updated } from './experiments.testing.ts';
-import { orderedDeliveriesOf } from './run-notes.ts';
+import { orderedDeliveriesOf, unguardedTransitionsOf } from './run-notes.ts';
 
 const set = (state: string) => ({ rows: [updated('orders', { id: 1, state: 'open' }, { state })] });
 
@@ -16,4 +16,16 @@ test.each([
   const notes = new Notes(writes).learn(0, set('failed')).learn(1, set('paid'));
   notes.run({ write: 0, sent: [1, 0] }, set(state));
   expect(orderedDeliveriesOf(notes.experiments)).toEqual(named);
+});
+
+test.each([
+  [40, ['POST /cancel (db: wallets.cents)']],
+  [20, []],
+])('two cancellations in turn refund %i of 20', (cents, named) => {
+  const refund = (sum: number) => ({
+    rows: [...set('cancelled').rows, updated('wallets', { id: 1, cents: 0 }, { cents: sum })],
+  });
+  const notes = new Notes([{ request: 'POST /cancel', appended: [] }]).learn(0, refund(20));
+  notes.run({ write: 0, sent: [0, 0] }, refund(cents));
+  expect(unguardedTransitionsOf(notes.experiments)).toEqual(named);
 });

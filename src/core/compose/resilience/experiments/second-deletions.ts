@@ -5,7 +5,7 @@ import { isSurplus, judgeLate, split, type Judgement } from './judge.ts';
 import type { NormalOutcome } from './normal-outcome.ts';
 
 /** A number that rises by one may be a version, or count the requests. */
-const isAmount = (by: number | undefined): boolean => by !== undefined && by !== 1;
+export const isAmount = (by: number | undefined): boolean => by !== undefined && by !== 1;
 
 /** `inTurn` sent it twice. One that only moves numbers, or removes another row each time, may be meant to take one item after another. */
 export function deletesAgain(normal: NormalOutcome, inTurn: Experiment): boolean {

@@ -34,9 +34,9 @@ export const setupTexts: Record<`resilience.write.setup.${Setup}`, Text> = {
     'Nombran dos registros en orden opuesto',
   ],
   'resilience.write.setup.texts': [
-    'They send different texts',
-    'Elles envoient des textes différents',
-    'Envían textos distintos',
+    'They send different values',
+    'Elles envoient des valeurs différentes',
+    'Envían valores distintos',
   ],
   'resilience.write.setup.fields': [
     'They change different fields',

@@ -1,0 +1,61 @@
+/** A key or a constraint that stops an equal request also hides the write's other races. These requests differ just enough to pass it. */
+import { randomInt } from 'node:crypto';
+import { differencesOf } from '#core/compose/resilience/experiments/differences.ts';
+import type { Experiment } from '#core/compose/resilience/recording/experiment-events.ts';
+import { identityFieldsOf, withOtherIdentity } from '#core/compose/workload/delivery-identity.ts';
+import { otherNumbers } from '#core/compose/workload/other-numbers.ts';
+import { freshCopyOf, textsOf, type FreshCopy } from './fresh-copies.ts';
+import { requestOf, type LearnedWrite } from './learned-writes.ts';
+import type { Context } from './tester.ts';
+import { derive } from './variants.ts';
+
+/** Of each kind. */
+const VARIANTS_MAX = 3;
+
+/** Only two deposits with different idempotency keys can lose an update. */
+export function otherIdentitiesOf({ template, state }: LearnedWrite): FreshCopy[] {
+  if (template === null) return [];
+  const { captured } = template.noted;
+  const exchanges = [...template.history.keys()].map((noted) => noted.captured);
+  return identityFieldsOf(captured, exchanges).map((fields) => ({
+    state,
+    steps: [],
+    prepare: async () => ({ request: requestOf(withOtherIdentity(captured, fields, String(randomInt(1e7, 1e8)))) }),
+  }));
+}
+
+/** Whether the second of two equal requests `inTurn` has left out a row that the first has added. */
+export function stopsDuplicate({ experiments }: Context, inTurn: Experiment): boolean {
+  const normal = experiments.normalOf(inTurn.write);
+  const more = differencesOf(normal.effect, normal.compared(inTurn.changes)).filter(({ type }) => type === 'extra');
+  return normal.effect.some(
+    ({ op, store, table }) =>
+      op === 'insert' && !normal.setting.keyStores.includes(store) && !more.some((one) => one.table === table),
+  );
+}
+
+/**
+ * The write with one other text or number at a time, as a sign-up with another address and the same name. Only the smoke test
+ * can sign a request, so its next one of that kind comes first.
+ */
+export async function* nearDuplicatesOf(context: Context, write: number): AsyncGenerator<number> {
+  const { writes } = context.bench;
+  const { template, hasIdentity } = writes.learned[write] ?? {};
+  if (!template || writes.freshCopyOf(write)) return;
+  const { history, noted } = template;
+  const next = [...history.keys()].find(
+    ({ label, captured }) =>
+      label === noted.label && captured.startUs > noted.captured.startUs && captured.body !== noted.captured.body,
+  );
+  const [state, traits] = [writes.stateOf(write), { setup: 'texts' as const }];
+  if (next) yield derive(context, write, requestOf(next.captured), state, traits);
+  // The same identity with other content is no request that a client sends.
+  if (hasIdentity) return;
+  for (const captured of otherNumbers(noted.captured).slice(0, VARIANTS_MAX))
+    yield derive(context, write, requestOf(captured), state, traits);
+  const texts = textsOf(template);
+  for (const text of texts.length > 1 ? texts.slice(0, VARIANTS_MAX) : []) {
+    const prepared = await writes.prepare(freshCopyOf(history, [template], () => [text]));
+    if (prepared) yield derive(context, write, prepared.request, state, traits);
+  }
+}
