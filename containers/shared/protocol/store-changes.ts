@@ -23,6 +23,9 @@ export type TrackedTable = Pick<RowChange, 'store' | 'table'> & { references: Re
 /** The schema or database that holds the change logs, or else the beginning of their names. The audit's readers skip it. */
 export const TRACKING_NAMESPACE = 'orrery_tracking';
 
+/** Begins the cause of a restore that has timed out. */
+export const STAYS_OPEN = 'a transaction or lock of the application was open';
+
 /** Adds whole numbers, by column, to the row that has this `key`. */
 export type Addition = { table: string; key: Row; amounts: Record<string, number> };
 

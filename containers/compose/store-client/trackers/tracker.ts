@@ -1,6 +1,11 @@
 /** What the sandbox needs from each system. Unlike a reader, a tracker writes to its store. */
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Addition, RowChange, TrackedTable } from '../../../shared/protocol/store-changes.ts';
+import {
+  STAYS_OPEN,
+  type Addition,
+  type RowChange,
+  type TrackedTable,
+} from '../../../shared/protocol/store-changes.ts';
 import type { StoreServer } from '../../../shared/protocol/store-client.ts';
 import { Unreadable } from '../readers/reader.ts';
 
@@ -15,7 +20,7 @@ export const LISTED_ROWS_MAX = 500;
 
 export const refusal = (cause: string): Unreadable => new Unreadable('place', cause);
 
-export const BUSY = refusal(`a transaction or lock of the application was open for more than ${WAIT_MS / 1_000} s`);
+export const BUSY = refusal(`${STAYS_OPEN} for more than ${WAIT_MS / 1_000} s`);
 export const TOO_MANY_CHANGES = refusal(`more than ${CHANGED_ROWS_MAX.toLocaleString('en')} rows have changed`);
 export const LOG_LOST = refusal('it has lost its data, including the saved states');
 export const NOT_PERMITTED = refusal(

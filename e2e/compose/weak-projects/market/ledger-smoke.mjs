@@ -3,4 +3,5 @@ import { send } from './client.mjs';
 
 await send('POST', '/ledger/post');
 await send('POST', '/ledger/close');
+await send('POST', '/ledger/open');
 await send('POST', '/ledger/import', { amounts: [250, 975] });

@@ -1,5 +1,5 @@
 // Transactions that survive a lost connection, and not an error. ./README.md lists their defects with the correct twins.
-import { first, isFixed, transaction } from './database.mjs';
+import { connect, first, isFixed, transaction } from './database.mjs';
 
 const retried = (work) =>
   transaction(work).catch((error) => (error.code === '40P01' ? transaction(work) : Promise.reject(error)));
@@ -20,6 +20,24 @@ export const ledgerRoutes = {
       await run('insert into closings default values');
     });
     return [201];
+  },
+  async 'POST /ledger/open'() {
+    const client = await connect();
+    try {
+      for (const query of [
+        'begin',
+        'insert into postings default values',
+        'insert into closings default values',
+        'commit',
+      ])
+        await client.query(query);
+      return [201];
+    } catch (error) {
+      if (isFixed) await client.query('rollback');
+      throw error;
+    } finally {
+      client.release();
+    }
   },
   'POST /ledger/import': ({ amounts }) =>
     retried(async (run) => {

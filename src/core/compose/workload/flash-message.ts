@@ -5,15 +5,15 @@ const piecesOf = (text: string): string[] =>
   text.split(/[<>"&\n]/).map((piece) => piece.trim().replaceAll(/\S+/g, (word) => (/\d/.test(word) ? '0' : word)));
 
 /** A form that is shown again keeps its input, which is no message. */
-const textsOf = (page: string): string[] =>
-  piecesOf(page.replaceAll(/<(script|style|textarea)\b.*?(?:<\/\1|$)[^>]*|<[^<>]*>/gis, '\n')).filter((text) =>
-    /\p{L}/u.test(text),
-  );
+const MARKUP = /<(script|style|textarea)\b.*?(?:<\/\1|$)[^>]*|<[^<>]*>/gis;
 
-/** For a form that responds with a page: the texts that none of the `earlier` pages has. */
-export function pageMessageOf(page: string, earlier: readonly string[]): string[] {
-  const layout = new Set(earlier.flatMap(textsOf));
-  return [...new Set(textsOf(page))].filter((text) => !layout.has(text));
+const sentencesOf = (page: string): string[] =>
+  piecesOf(page.replaceAll(MARKUP, '\n').replaceAll(/(?<=[.!]) /g, '\n')).filter((text) => /\p{L}/u.test(text));
+
+/** For a form that responds with a page: the sentences that none of the `others` has. */
+export function pageMessageOf(page: string, others: readonly string[]): string[] {
+  const layout = new Set(others.flatMap(sentencesOf));
+  return [...new Set(sentencesOf(page))].filter((text) => !layout.has(text));
 }
 
 /** For a form that redirects: what its `page` shows, and no longer does when it is loaded `again`. The message may also be in the query of its `location`. */

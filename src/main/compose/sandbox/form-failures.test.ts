@@ -12,6 +12,7 @@ test('a message is what shows only once, or stands in the query', () => {
 test('the message of a page leaves out its layout, its scripts and its input', () => {
   const failed = page('y2', 'Not saved<textarea>Hello</textarea><script>a < b</script>');
   expect(pageMessageOf(failed, [page('x1')])).toEqual(['Not saved']);
+  expect(pageMessageOf('<p>Saved. You have no items</p>', ['<p>You have no items</p>'])).toEqual(['Saved.']);
 });
 
 // In each row: the suspect's message, those of two plain runs, and that of the suspect's repeat.

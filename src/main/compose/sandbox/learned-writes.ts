@@ -153,13 +153,15 @@ export function possibleQueriesIn(steps: readonly Step[]): Step[] {
     .flatMap((same) => same.flatMap(({ step }) => (step.captured && isQuick(step.captured) ? step : [])));
 }
 
+export const contentOf = ({ node, target, body }: Captured): string => `${node} ${target} ${body}`;
+
 /** The nearest first, and those after the write before the earlier ones. A read that fills a cache stores something too. */
-function readsAround(history: History, write: Noted, isQuery?: IsQuery): ProjectRequest[] {
+function readsAround(history: History, write: Noted, isRead: IsQuery): ProjectRequest[] {
   const all = [...history.keys()];
   const nearest = [...all.slice(all.indexOf(write)), ...all.slice(0, all.indexOf(write)).toReversed()].filter(
-    ({ captured }) => captured !== write.captured && (isQuickRead(captured) || isQuery?.(captured)),
+    ({ captured }) => captured !== write.captured && isRead(captured),
   );
-  const distinct = Map.groupBy(nearest, ({ captured: { node, target, body } }) => `${node} ${target} ${body}`);
+  const distinct = Map.groupBy(nearest, ({ captured }) => contentOf(captured));
   return [...distinct.values()]
     .flatMap(([one]) => (one && addressOf(one) !== null ? one.captured : []))
     .slice(0, READS_MAX)
@@ -220,7 +222,8 @@ export function writesOf(
         original: noted ? { request: requestOf(noted.captured), response: noted.captured.response } : null,
         template,
         freshCopies: () => (template ? freshCopiesOf(whole, template) : [].values()),
-        reads: (isQuery) => (noted ? readsAround(whole, noted, isQuery) : []),
+        reads: (isQuery = () => false) =>
+          noted ? [isQuickRead, isQuery].flatMap((isRead) => readsAround(whole, noted, isRead)) : [],
         pagesBefore: () => (noted ? pagesBefore(whole, noted) : []),
         patterns: patterns.filter((pattern) => noted && isNamed(pattern, noted)),
         hasIdentity: noted !== undefined && hasOwnIdentity(noted.captured, responses),

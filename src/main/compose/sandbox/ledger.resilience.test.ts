@@ -3,7 +3,7 @@ import { expect, test, vi } from 'vitest';
 import { RUN_LIMIT_MS } from '../resilience/weak-project.testing.ts';
 import { checksIn, openMarket } from './market.testing.ts';
 
-const CHECKS = ['POST /ledger/post cut', 'POST /ledger/close cut', 'POST /ledger/import cut'];
+const CHECKS = ['POST /ledger/post cut', 'POST /ledger/close cut', 'POST /ledger/open cut', 'POST /ledger/import cut'];
 
 test('finds each, and clears its fix', { tags: ['slow', 'postgres'], timeout: RUN_LIMIT_MS }, async () => {
   const ledger = openMarket('ledger-smoke.mjs');
@@ -12,6 +12,6 @@ test('finds each, and clears its fix', { tags: ['slow', 'postgres'], timeout: RU
   vi.stubEnv('FIXED', '1');
   const retest = await run();
   expect(checksIn(retest, 'fine')).toEqual(CHECKS);
-  expect(retest.fixed).toHaveLength(3);
+  expect(retest.fixed).toHaveLength(CHECKS.length);
   expect(retest.notes.join()).toContain('/ledger/post (INSERT trails)');
 });

@@ -5,7 +5,7 @@ import type { Experiment } from '#core/compose/resilience/recording/experiment-e
 import { identityFieldsOf, withOtherIdentity } from '#core/compose/workload/delivery-identity.ts';
 import { otherNumbers } from '#core/compose/workload/other-numbers.ts';
 import { freshCopyOf, textsOf, type FreshCopy } from './fresh-copies.ts';
-import { requestOf, type LearnedWrite } from './learned-writes.ts';
+import { requestOf } from './learned-writes.ts';
 import type { Context } from './tester.ts';
 import { derive } from './variants.ts';
 
@@ -13,12 +13,13 @@ import { derive } from './variants.ts';
 const VARIANTS_MAX = 3;
 
 /** Only two deposits with different idempotency keys can lose an update. */
-export function otherIdentitiesOf({ template, state }: LearnedWrite): FreshCopy[] {
-  if (template === null) return [];
+export function otherIdentitiesOf({ bench: { writes } }: Context, write: number): FreshCopy[] {
+  const { template } = writes.learned[write] ?? {};
+  if (!template || writes.freshCopyOf(write)) return [];
   const { captured } = template.noted;
   const exchanges = [...template.history.keys()].map((noted) => noted.captured);
   return identityFieldsOf(captured, exchanges).map((fields) => ({
-    state,
+    state: writes.stateOf(write),
     steps: [],
     prepare: async () => ({ request: requestOf(withOtherIdentity(captured, fields, String(randomInt(1e7, 1e8)))) }),
   }));

@@ -164,6 +164,8 @@ export class Procedure {
     for (const action of errorsOf(experiments.normalOf(write))) {
       const cuts = experiments.like({ write, sent, action: { ...action, type: 'cut-before' } });
       if (cuts.every((cut) => experiments.causesOf(cut).length === 0)) await this.#tester.test({ write, sent, action });
+      // Each further one would cost a restart.
+      if (experiments.from(write).some(({ isLeftOpen }) => isLeftOpen)) return;
     }
   }
 

@@ -5,10 +5,10 @@ import type { ExperimentCall } from '#core/compose/resilience/recording/experime
 import type { Captured } from '#core/compose/workload/learned-requests.ts';
 import { restore, untilQuiet, type Bench } from './bench.ts';
 import type { Step } from './journey.ts';
-import { possibleQueriesIn, requestOf } from './learned-writes.ts';
+import { contentOf, possibleQueriesIn, requestOf } from './learned-writes.ts';
 
 /** Each is sent twice. */
-const TRIED_MAX = 200;
+const TRIED_MAX = 50;
 
 /** A session may be prolonged, and a rate limit may count. A proxy or a service that passes the request on is judged by its own calls. */
 export function onlyReads(calls: readonly ExperimentCall[]): boolean {
@@ -20,7 +20,7 @@ export function onlyReads(calls: readonly ExperimentCall[]): boolean {
 async function isQuery(bench: Bench, state: number, captured: Captured): Promise<boolean> {
   const { gates, writes } = bench;
   const send = async (): Promise<boolean> => {
-    const response = await writes.fetch(requestOf(captured));
+    const response = await writes.fetch(requestOf(captured), 1);
     await untilQuiet(bench, 0);
     return response?.status === captured.status;
   };
@@ -28,7 +28,8 @@ async function isQuery(bench: Bench, state: number, captured: Captured): Promise
   await restore(bench, state);
   await send();
   gates.decide = ({ call, isEntry }) => {
-    if (!isEntry && !call.isJob && !(isWrite(call) && gates.background.has(callKey(call)))) calls.push(call);
+    if (!isEntry && (!call.isJob || call.write) && !(isWrite(call) && gates.background.has(callKey(call))))
+      calls.push(call);
     return 'pass';
   };
   return (await send().finally(() => (gates.decide = () => 'pass'))) && onlyReads(calls);
@@ -36,9 +37,13 @@ async function isQuery(bench: Bench, state: number, captured: Captured): Promise
 
 export async function findQueries(bench: Bench, steps: readonly Step[]): Promise<Set<Captured>> {
   const queries = new Set<Captured>();
-  for (const { captured, state } of possibleQueriesIn(steps).slice(0, TRIED_MAX)) {
+  const equal = Map.groupBy(possibleQueriesIn(steps), ({ captured }) => captured && contentOf(captured));
+  for (const same of [...equal.values()].slice(0, TRIED_MAX)) {
+    // No job is pending at the last of several polls.
+    const { captured, state = 0 } = same.at(-1) ?? {};
     // A state that cannot be restored is reported in the row of its own write.
-    if (captured && (await isQuery(bench, state, captured).catch(() => false))) queries.add(captured);
+    if (captured && (await isQuery(bench, state, captured).catch(() => false)))
+      for (const step of same) queries.add(step.captured ?? captured);
   }
   return queries;
 }

@@ -24,6 +24,7 @@ import type { RecordedEvent } from '#core/compose/resilience/recording/events.ts
 import type { Experiment, ExperimentPlan } from '#core/compose/resilience/recording/experiment-events.ts';
 import type { Bench } from './bench.ts';
 import { runExperiment } from './lab.ts';
+import { endLeftTransaction } from './left-transactions.ts';
 import { worksAgain, type Repeat } from './recovery.ts';
 import { FormFailures } from './form-failures.ts';
 import { derive } from './variants.ts';
@@ -102,7 +103,7 @@ export class Tester {
     this.#unfinished = !isUsedUp && bench.writes.freshCopyOf(write)?.sharesSession ? write : null;
     if (isInterruption(plan)) this.#interrupted = write;
     else if (hasWorked(experiment) && this.#interrupted === write) this.#interrupted = null;
-    return experiment;
+    return endLeftTransaction(bench.services, experiment, () => this.attempt({ write, sent: [write] }, () => waitsMs));
   }
 
   /** The response to a second delivery without a fault. It is not recorded, because `twice` judges that experiment. */

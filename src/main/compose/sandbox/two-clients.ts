@@ -76,8 +76,8 @@ function clientOf({ bench: { writes } }: Context, write: number, ...copies: Fres
 }
 
 /**
- * The clients that share the smoke test's record, such as its show. The cheapest first: with the same request, with another
- * identity, with other texts, and with another record of their own, such as a member.
+ * The clients that share the smoke test's record, such as its show. The cheapest first: with the same request, with other
+ * texts, and with another record of their own, such as a member.
  */
 function sharingClientsOf(context: Context, write: number): Client[] {
   const { writes } = context.bench;
@@ -90,7 +90,6 @@ function sharingClientsOf(context: Context, write: number): Client[] {
   const isShared = ({ noted, carried }: Step): boolean =>
     suppliers.includes(noted) ? limited.includes(noted) : carried.some(({ source }) => limited.includes(source));
   const copies = [
-    ...otherIdentitiesOf(learned),
     ...[...learned.freshCopies()].filter(({ steps }) => steps.length === 0),
     ...(template && limited.length > 0 ? ownCartsOf(template.history, template, isShared) : []),
   ];
@@ -207,12 +206,12 @@ async function sharedLastItemOf(
   context: Context,
   write: number,
   cart: Client | null,
-  newUsers: Client[],
+  clients: Client[],
 ): Promise<Search | null> {
   const steps = [...suppliersOf(context, write), ...(cart?.copy?.steps ?? [])];
   const limit = Math.max(REPEATS_MAX, ...new Set(steps.flatMap((step) => limitsIn(context, write, step))));
   let [found, search]: [Start | null, Search | null] = [null, null];
-  for (const client of [...sharingClientsOf(context, write), ...newUsers]) {
+  for (const client of clients) {
     search = await lastItemOf(context, write, client, limit);
     found = search.start ?? found;
     // A client whose second request is refused may only be a duplicate, so the next kind is tried too.
@@ -231,8 +230,17 @@ async function lastItemsOf(
     ({ op, cells }) => op === 'insert' || Object.values(cells).some(({ by = 0 }) => by > 0),
   );
   if (!mayUseUp && stocksOf(context, write, Infinity).length === 0) return [];
+  const shared = await sharedLastItemOf(context, write, cart, [...sharingClientsOf(context, write), ...newUsers]);
+  // These get a search of their own, because an id of the client's may also name the record that has the limit.
+  const identities = shared?.repeats && !shared.client.copy ? [] : otherIdentitiesOf(context, write);
   return [
-    await sharedLastItemOf(context, write, cart, newUsers),
+    shared,
+    await sharedLastItemOf(
+      context,
+      write,
+      cart,
+      identities.map((copy) => clientOf(context, write, copy)),
+    ),
     cart && (await lastItemOf(context, write, cart, REPEATS_MAX)),
   ].filter((search) => search !== null);
 }
@@ -309,9 +317,13 @@ export async function raceClients(
   for (const start of lastItems) if (!(await racesAny('last-item', [start]))) gaps.add('one-client');
   for (const start of others) if (!(await racesAny('records', [start]))) gaps.add('one-client');
   // Two equal cards share their unique title, which hides that two different ones take the same position.
-  const distinct = searches.find(({ client, repeats }) => !own && repeats && client.copy?.steps.length === 0);
-  if (distinct && !(await racesAny('texts', [besideFirst(distinct.client)]))) gaps.add('one-client');
-  if (context.experiments.hasIdentity(write) && searches[0]?.repeats === null && !searches[0].start)
+  const distinct = searches.filter(({ client, repeats }) => !own && repeats && client.copy?.steps.length === 0);
+  for (const { client } of distinct) if (!(await racesAny('texts', [besideFirst(client)]))) gaps.add('one-client');
+  if (
+    context.experiments.hasIdentity(write) &&
+    searches.length > 0 &&
+    searches.every(({ repeats, start }) => !repeats && !start)
+  )
     gaps.add('one-client');
   for (const some of users)
     if (!(await racesAny('users', clientsOf(some).map(besideFirst))))

@@ -29,7 +29,8 @@ type Entry = {
   followUp?: FollowUp;
   successes: HttpResponse[];
   alsoNormal?: HttpResponse[] | undefined;
-  pagesBefore?: LearnedWrite['pagesBefore'] | undefined;
+  /** The learned write from which it was derived. */
+  parent?: number;
   /** How long the jobs of the copy's steps take. */
   settleMs?: number;
   /** What its reads responded before it. Taken once, because a cache may outlast a restore. */
@@ -61,9 +62,8 @@ export class Writes {
 
   constructor(options: Pick<ResilienceOptions, 'client' | 'signal' | 'expected'>, learned: readonly LearnedWrite[]) {
     [this.#options, this.learned] = [options, learned];
-    this.#entries = learned.map(({ state, original, alsoNormal, pagesBefore }) => ({
+    this.#entries = learned.map(({ state, original, alsoNormal }) => ({
       state,
-      pagesBefore,
       alsoNormal,
       request: original?.request,
       successes: original ? [original.response] : [],
@@ -113,14 +113,14 @@ export class Writes {
   /** Adds a write that succeeds as `parent` does. Returns its number. */
   derive(parent: number, sent: ProjectRequest | FreshCopy | FollowUp, state: number): number {
     const how = sent instanceof ProjectRequest ? { request: sent } : 'of' in sent ? { followUp: sent } : { copy: sent };
-    const { successes = [], alsoNormal, pagesBefore, hiddenStore, overtakers } = this.#entries[parent] ?? {};
-    const inherited = { successes, alsoNormal, pagesBefore, hiddenStore, overtakers };
+    const { successes = [], alsoNormal, hiddenStore, overtakers } = this.#entries[parent] ?? {};
+    const inherited = { parent, successes, alsoNormal, hiddenStore, overtakers };
     return this.#entries.push({ request: undefined, ...how, state, ...inherited }) - 1;
   }
 
   /** Adds the same write with another state. Returns its number. */
   move(write: number, state: number): number {
-    return this.#entries.push({ request: undefined, successes: [], ...this.#entries[write], state }) - 1;
+    return this.#entries.push({ parent: write, request: undefined, successes: [], ...this.#entries[write], state }) - 1;
   }
 
   /** Returns the number of a write that is never sent, so that an idle experiment can start from `state`. */
@@ -191,7 +191,7 @@ export class Writes {
   }
 
   async #messageOf(write: number, request: ProjectRequest, response: HttpResponse): Promise<string[]> {
-    if (response.status < 300) return pageMessageOf(pageOf(response), this.#entries[write]?.pagesBefore?.() ?? []);
+    if (response.status < 300) return this.#pageMessageOf(this.#entries[write]?.parent ?? write, pageOf(response));
     const location = String(response.headers['location'] ?? '');
     const load = async (headers: HttpResponse['headers']): Promise<string | null> => {
       const spec = pageRequestOf(request.spec, { ...response, headers });
@@ -201,6 +201,13 @@ export class Writes {
     // A message in a cookie would show again.
     const [page, again] = [await load(response.headers), await load({ location })];
     return page === null || again === null ? [] : flashMessageOf(location, page, again);
+  }
+
+  /** What the reads show now, such as an empty cart, is data and no message. */
+  async #pageMessageOf(write: number, page: string): Promise<string[]> {
+    if (page === '') return [];
+    const present = (await this.read(write)).flatMap(({ response }) => (response ? pageOf(response) : []));
+    return pageMessageOf(page, [...(this.learned[write]?.pagesBefore?.() ?? []), ...present]);
   }
 
   async #requestOf(write: number): Promise<ProjectRequest | undefined> {

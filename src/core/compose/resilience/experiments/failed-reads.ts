@@ -115,12 +115,9 @@ export function judgeFailedRead(normal: NormalOutcome, experiment: Experiment): 
   if (!action || action.isInRepeat || !goesOnWithoutRead(normal, experiment)) return usual;
   // A job that gives up leaves what its request has stored, which is no fallback.
   const later = experiment.calls.slice(experiment.calls.findIndex(({ isUnserved }) => isUnserved));
-  if (
+  const givesUp =
     meetsJob(normal, experiment) &&
-    usual.kind &&
-    !later.some((call) => isWrite(call) && !endsTransaction(call) && !normal.isQueue(call.to))
-  )
-    return usual;
+    !later.some((call) => isWrite(call) && !endsTransaction(call) && !normal.isQueue(call.to));
   // The row of a job that has failed says so, and its progress of zero is no fallback.
   const failed = meetsJob(normal, experiment) ? usual.differences.filter(isOtherState).map(placeOf) : [];
   const isDamage = (one: Difference): boolean => {
@@ -134,6 +131,8 @@ export function judgeFailedRead(normal: NormalOutcome, experiment: Experiment): 
   const isExcused = (one: Difference): boolean =>
     isOtherState(one) ? !meetsJob(normal, experiment) : one.op === 'insert' && one.type === 'value';
   const all = [...usual.differences, ...usual.remarks];
-  if (all.some(isDamage)) return { kind: 'false-success', trigger: 'fallback', ...split(all, isDamage) };
-  return usual.differences.every(isExcused) ? { kind: null, differences: [], remarks: all } : usual;
+  const isLost = !usual.differences.every(isExcused);
+  if (all.some(isDamage) && !(givesUp && isLost))
+    return { kind: 'false-success', trigger: 'fallback', ...split(all, isDamage) };
+  return isLost ? usual : { kind: null, differences: [], remarks: all };
 }

@@ -20,6 +20,7 @@ test('only a statement that changes rows inside a transaction is failed', () => 
 test.each([
   ['SAVEPOINT,!,ROLLBACK,COMMIT', 1, null],
   ['SAVEPOINT,!,ROLLBACK,COMMIT', 0, 'false-success'],
+  ['SAVEPOINT,RELEASE,!,ROLLBACK,COMMIT', 1, 'lost-work'],
   ['!,COMMIT', 0, 'false-success'],
   ['!,COMMIT', 1, 'lost-work'],
   ['SAVEPOINT,!,COMMIT', 1, 'lost-work'],

@@ -14,7 +14,10 @@ import { withoutVersions } from './versions.ts';
 
 export type Judgement = {
   /** Null if the outcome is right. */
-  kind: Extract<WeaknessKind, 'false-success' | 'lost-work' | 'partial-write' | 'repeated-write' | 'race'> | null;
+  kind: Extract<
+    WeaknessKind,
+    'false-success' | 'lost-work' | 'partial-write' | 'repeated-write' | 'race' | 'pool-leak'
+  > | null;
   /** What makes it wrong. */
   differences: Difference[];
   /** What else differs, such as the record of a failed attempt. */

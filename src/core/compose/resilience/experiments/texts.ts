@@ -58,6 +58,11 @@ const findings: Texts = {
     '{request} modifie de nouveau {places}, alors que son enregistrement est déjà supprimé',
     '{request} cambia {places} de nuevo, aunque su registro ya está eliminado',
   ],
+  'resilience.write.seen.left-open': [
+    '{request} leaves its transaction open after an error, which breaks later requests',
+    '{request} laisse sa transaction ouverte après une erreur, ce qui perturbe les requêtes suivantes',
+    '{request} deja abierta su transacción tras un error, lo que afecta a las peticiones siguientes',
+  ],
   'resilience.write.seen.twice': [
     'Two {request} at once get {status}, and leave {places} differently than when sent in turn',
     'Deux {request} simultanées reçoivent {status} et laissent {places} autrement que l’une après l’autre',

@@ -18,6 +18,7 @@ export const TRIGGERS = [
   'rolled-back',
   'left-key',
   'left-row',
+  'left-open',
   'fallback',
   'renewed-key',
   'second-deletion',

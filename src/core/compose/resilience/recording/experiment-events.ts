@@ -161,6 +161,8 @@ const experiment = plan.extend({
   isInForce: z.boolean(),
   /** A service has exited by itself, and has been started again. */
   hasCrashed: flag,
+  /** After an `error`, its transaction has stayed open and broken the next request. */
+  isLeftOpen: flag,
   calls: z.array(call),
   changes: z.array(change),
   /** The changes just before the held job, or the held follow-up, was released. */

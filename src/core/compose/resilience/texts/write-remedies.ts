@@ -18,6 +18,11 @@ export const writeRemedies: Record<ResilienceMessage['text'], Text> = {
     'La reprise répète une étape qui n’a pas été annulée. Annulez la transaction avant chaque tentative, et sortez du bloc repris les appels à d’autres services et connexions.',
     'El reintento repite un paso que no se revirtió. Revierta antes de cada intento, y saque del bloque reintentado las llamadas a otros servicios y conexiones.',
   ],
+  'resilience.write.fix.left-open': [
+    'After any error, send ROLLBACK or close the connection, before it returns to the pool.',
+    'Après toute erreur, envoyez ROLLBACK ou fermez la connexion avant qu’elle ne retourne au pool.',
+    'Tras cualquier error, envíe ROLLBACK o cierre la conexión antes de que vuelva al pool.',
+  ],
   'resilience.write.fix.error': [
     'Check the result of each write and of the COMMIT, and fail the request if one has failed.',
     'Vérifiez le résultat de chaque écriture et du COMMIT, et faites échouer la requête si l’un a échoué.',
