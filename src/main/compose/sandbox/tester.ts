@@ -13,6 +13,7 @@ import {
   jobsMs,
   patienceMs,
   referenceMs,
+  SETTLE_MS,
   tracesOf,
 } from '#core/compose/resilience/experiments/patience.ts';
 import { comparesReads, isFollowUp, isInterruption, isRace } from '#core/compose/resilience/experiments/points.ts';
@@ -192,7 +193,9 @@ export class Tester {
     // A public page uses no session.
     for (const request of [...bench.writes.readsOf(write), ...inert.slice(0, 1)]) {
       const read = derive(this.#context, write, request, bench.writes.stateOf(write), { isRead: true });
-      if (normal.compared((await this.refer({ write: read, sent: [read] })).changes).length > 0) return;
+      // A read starts none of the write's jobs, so those are not awaited.
+      const { changes } = await this.#perform({ write: read, sent: [read] }, () => SETTLE_MS, 0);
+      if (normal.compared(changes).length > 0) return;
     }
   }
 

@@ -11,7 +11,7 @@ export const RESPONSE_TIMEOUT_MS = 30_000;
 /** Most workers poll at least this often. */
 export const POLL_PERIOD_MS = 2_200;
 /** For work that a service finishes after its response. */
-const SETTLE_MS = 300;
+export const SETTLE_MS = 300;
 /** For a retry of which nothing in the stores gives notice. */
 const SUSPICION_MS = 3_000;
 /** For the retry of a job that has failed without a trace, or has done its work and has not been acknowledged. */

@@ -73,9 +73,9 @@ export const resilienceWrites = {
   'resilience.writes.experiment': ['Experiment', 'Expérience', 'Experimento'],
   'resilience.writes.untested': ['Not tested: {reason}.', 'Non testée : {reason}.', 'Sin probar: {reason}.'],
   'resilience.writes.hint.cut': [
-    'One of the write’s calls is cut before it is served, or loses its response.',
-    'Un des appels de l’écriture est coupé avant son traitement, ou perd sa réponse.',
-    'Una de las llamadas de la escritura se corta antes de atenderse o pierde su respuesta.',
+    'One of the write’s calls is cut before it is served, loses its response, or gets an error.',
+    'Un des appels de l’écriture est coupé avant son traitement, perd sa réponse ou reçoit une erreur.',
+    'Una de las llamadas de la escritura se corta antes de atenderse, pierde su respuesta o recibe un error.',
   ],
   'resilience.writes.hint.twice': [
     'The write is held while an equal request runs, as after a double click.',
