@@ -9,7 +9,7 @@ import { requestOf } from './learned-writes.ts';
 import type { Context } from './tester.ts';
 import { derive } from './variants.ts';
 
-/** Of each kind. */
+/** How many numbers, and how many texts, are changed one at a time. */
 const VARIANTS_MAX = 3;
 
 /** Only two deposits with different idempotency keys can lose an update. */
