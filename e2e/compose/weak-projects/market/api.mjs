@@ -14,6 +14,7 @@ import { ledgerRoutes } from './ledger.mjs';
 import { officeRoutes } from './office.mjs';
 import { shelfRoutes } from './shelf.mjs';
 import { studioRoutes } from './studio.mjs';
+import { wikiRoutes } from './wiki.mjs';
 
 const [folders, baskets] = [new Set(), new Map()];
 const retryOnce = (work) => work().catch(work);
@@ -64,6 +65,7 @@ const routes = {
   ...forumRoutes,
   ...kioskRoutes,
   ...ledgerRoutes,
+  ...wikiRoutes,
   ...officeRoutes,
   ...shelfRoutes,
   ...studioRoutes,

@@ -20,6 +20,11 @@ services:
     entrypoint: ['/usr/local/bin/node', '/market/alarms.mjs']
     deploy: { replicas: 2 }
     depends_on: { db: { condition: service_healthy } }
+  janitor:
+    <<: *node
+    profiles: [wiki]
+    entrypoint: ['/usr/local/bin/node', '/market/janitor.mjs']
+    depends_on: { db: { condition: service_healthy } }
   files:
     <<: *node
     entrypoint: ['/usr/local/bin/node', '/market/files.mjs']

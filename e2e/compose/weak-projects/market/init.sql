@@ -136,3 +136,7 @@ create table boxes (number int primary key);
 create table savers (id serial primary key, email text unique, name text);
 create table bank_counts (name text primary key, total int);
 insert into bank_counts values ('events', 0), ('boxes', 0);
+create table chores (id serial primary key, kind text, page_id int);
+create table wiki_pages (id serial primary key, state text default 'raw');
+create table wiki_links (page_id int primary key);
+create table wiki_visits (id serial primary key, page_id int);

@@ -3,6 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { GatedCall, GateEvent, GateVerdict } from '#protocol/call-gate.ts';
 import { HOST } from '#core/compose/resilience/edge.ts';
 import { callKey, isWrite } from '#core/compose/resilience/experiments/normal-outcome.ts';
+import { WorkerWatch } from '#core/compose/resilience/experiments/slow-workers.ts';
 import type { ExperimentCall } from '#core/compose/resilience/recording/experiment-events.ts';
 import type { ProjectSession } from '../project/project-session.ts';
 import type { Tap } from '../tap/tap.ts';
@@ -48,6 +49,7 @@ export class Gates {
   readonly background = new Set<string>();
   /** The writes that a service has made while it served no request, by `callKey`. */
   readonly jobs = new Map<string, ExperimentCall>();
+  readonly workers = new WorkerWatch();
   readonly replication: Replication;
   readonly #session: ProjectSession;
   readonly #poolers: Poolers;
@@ -157,6 +159,7 @@ export class Gates {
     seen.call.to = this.#poolers.storeBehind(seen.call.to) ?? seen.call.to;
     Object.assign(seen.call, this.catalog.resolve(seen.call, event.call.joins));
     if (seen.call.isJob && role === 'write') this.jobs.set(callKey(seen.call), seen.call);
+    this.workers.add(seen.call, Date.now());
     const isBackground = this.background.has(callKey(seen.call));
     const isActivity = this.#transactions.add(seen.call, isBackground) || !isBackground;
     const open = {

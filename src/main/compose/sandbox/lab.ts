@@ -44,6 +44,8 @@ export type Timing = {
   duplicateStatus?: Response['status'];
   /** Whether nothing is left of these writes after these calls. */
   areComplete?(sent: number[], calls: ExperimentCall[]): boolean;
+  /** Runs the stopped workers if this outcome needs them, and returns whether it did. */
+  runWorkers?(draft: Experiment, seen: readonly SeenCall[]): Promise<boolean>;
 };
 
 const READ_MS = 200;
@@ -346,6 +348,7 @@ class Trial {
     const respondedMs = Date.now();
     // When the wait was first found to be over. A late job's last write ends it, and may have been missed by that very read.
     let dueMs = Infinity;
+    let beforeWorkers: Experiment['beforeWorkers'];
     for (;;) {
       await untilQuiet(this.#bench, 0, this.#quietMsAfter(this.#plan.sent));
       await this.#revive();
@@ -368,9 +371,14 @@ class Trial {
         ...(this.#crashes.hasCrashed && { hasCrashed: true }),
         ...(shown && { shown }),
         ...(this.#interim && { interim: values.encode(this.#interim, { prepared }) }),
+        ...(beforeWorkers && { beforeWorkers }),
         lateMs: Math.max(0, this.#log.writtenMs - respondedMs),
         waitedMs,
       };
+      if (!beforeWorkers && (await this.#timing.runWorkers?.(draft, this.#log.seen))) {
+        beforeWorkers = { calls: draft.calls, changes };
+        continue;
+      }
       // A fault that has not met its call may still meet it in a job.
       const leftMs = Math.max(this.#timing.patienceMs(draft), this.#isInForce ? 0 : 2 * this.#timing.jobsMs) - waitedMs;
       const missed = this.#log.seen.slice(count).filter(({ call }) => !gates.background.has(callKey(call)));

@@ -14,3 +14,19 @@ test(
     expect([checksIn(retest, 'fine'), retest.fixed.length]).toEqual([['POST /scans cut'], 1]);
   },
 );
+
+test(
+  'starts a worker that polls every 15 s only to repair an outcome',
+  { tags: ['slow', 'postgres'], timeout: RUN_LIMIT_MS },
+  async () => {
+    const market = openMarket('wiki-smoke.mjs');
+    vi.stubEnv('COMPOSE_PROFILES', 'wiki');
+    const checks = ['POST /wiki/pages cut', 'POST /wiki/visits cut'];
+    const report = await market.test('--faults', 'cut');
+    expect(checksIn(report, 'weak')).toEqual(checks);
+    expect(report.notes.join()).toContain('jobs of janitor were not tested');
+    vi.stubEnv('FIXED', '1');
+    const retest = await market.test('--faults', 'cut');
+    expect([checksIn(retest, 'fine'), retest.fixed.length]).toEqual([checks, 2]);
+  },
+);

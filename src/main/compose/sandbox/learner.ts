@@ -72,12 +72,19 @@ export class Learner {
     [this.#context, this.#tester, this.#headStarts] = [context, tester, new HeadStarts(context)];
   }
 
-  /** Returns why the write cannot be tested, or null. `drained` is the wait in which earlier jobs have ended. */
-  async learn(write: number, drained?: Experiment): Promise<ResilienceMessage | null> {
+  /** Returns why the write cannot be tested, or null. */
+  async learn(write: number): Promise<ResilienceMessage | null> {
+    await this.#tester.workers.find();
+    await this.#tester.workers.drain(write);
+    return this.#learn(write);
+  }
+
+  /** `drained` is the wait in which earlier jobs have ended. */
+  async #learn(write: number, drained?: Experiment): Promise<ResilienceMessage | null> {
     const { experiments, bench } = this.#context;
     const { first, mayBeLate } = await this.#firstRepeat(write);
-    if (this.#headStarts.needsRepeat(first)) return this.learn(write, drained);
-    if (!this.#isRepeated(first) && (await this.#findFreshCopy(write))) return this.learn(write, drained);
+    if (this.#headStarts.needsRepeat(first)) return this.#learn(write, drained);
+    if (!this.#isRepeated(first) && (await this.#findFreshCopy(write))) return this.#learn(write, drained);
     // A repeat that finds its record gone only reads.
     const mayWrite = (call: ExperimentCall): boolean => call.write !== undefined || rejection(first) !== null;
     const { service } =
@@ -91,23 +98,24 @@ export class Learner {
     // An earlier write's job was still pending when the state was saved.
     if (!drained && idle.lateMs > 0) {
       bench.writes.drain(write, await bench.stores.save(), idle.lateMs);
-      return this.learn(write, idle);
+      return this.#learn(write, idle);
     }
-    if (drained && this.#addTimers(drained, idle)) return this.learn(write, drained);
+    if (drained && this.#addTimers(drained, idle)) return this.#learn(write, drained);
     const second = await this.#repeat(first, idle, mayBeLate);
-    if (!this.#isRepeated(second) && (await this.#findFreshCopy(write))) return this.learn(write, drained);
-    if (this.#areUneven(first, second)) return this.learn(write, drained);
+    if (!this.#isRepeated(second) && (await this.#findFreshCopy(write))) return this.#learn(write, drained);
+    if (await this.#tester.workers.find()) return this.learn(write);
+    if (this.#areUneven(first, second)) return this.#learn(write, drained);
     const normal = new NormalOutcome(experiments.setting, [first, second], [idle]);
     // The job of a rare schedule has fallen into the first repeat by chance.
     const lacksJob = unservedIn(alone, second).some(({ isJob }) => isJob);
     if (mayBeLate && lacksJob && first.lateMs > POLL_PERIOD_MS && second.lateMs <= POLL_PERIOD_MS)
       return this.#learnAsPrompt(write, drained);
     if (hasStrayCalls(normal, [first, idle, second]) && (await this.#findsBackground()))
-      return this.learn(write, drained);
-    if (changesOf(normal).length === 0 && this.#readBack(write, normal)) return this.learn(write, drained);
+      return this.#learn(write, drained);
+    if (changesOf(normal).length === 0 && this.#readBack(write, normal)) return this.#learn(write, drained);
     if (normal.lateMs > (mayBeLate ? POLL_PERIOD_MS : SLOW_PERIOD_MS)) {
       this.#idleMs = Math.max(this.#idleMs, SLOW_PERIOD_MS, normal.lateMs);
-      if (await this.#findsRareTimers(second)) return this.learn(write, drained);
+      if (await this.#findsRareTimers(second)) return this.#learn(write, drained);
       if (this.#longIdle) this.#tester.keep(timersBeside(second, this.#longIdle, bench.setting.keyStores));
     }
     for (const experiment of [first, idle, second]) this.#tester.keep(experiment);
@@ -144,7 +152,7 @@ export class Learner {
 
   #learnAsPrompt(write: number, drained?: Experiment): Promise<ResilienceMessage | null> {
     this.#prompt.add(write);
-    return this.learn(write, drained);
+    return this.#learn(write, drained);
   }
 
   /** Also waits for the poll of a slow queue, and for as long as a job took in the smoke test. */

@@ -93,6 +93,7 @@ export class Procedure {
       this.#check(write, 'kill', () => this.#interrupt(write, killsOf(experiments.normalOf(write), canKill))),
     );
     await replicas.startAll();
+    await this.#tester.workers.start();
   }
 
   /**

@@ -24,6 +24,7 @@ export class Services {
   readonly #processes = new Map<string, Promise<number>>();
   readonly #killed = new Set<string>();
   #stopped: readonly string[] = [];
+  #suspended: readonly string[] = [];
 
   constructor(context: { session: ProjectSession; gates: Gates; client: Client; signal: AbortSignal }) {
     this.#context = context;
@@ -60,6 +61,13 @@ export class Services {
     this.#stopped = nodes;
     for (const node of running) this.#killed.add(node);
     if (running.length > 0) await this.#context.session.act(running, 'stop', 'command-line');
+  }
+
+  /** Like `keepStopped`, but kills them, because a worker may ignore the signal while it sleeps. */
+  async suspend(nodes: readonly string[]): Promise<void> {
+    const running = nodes.filter((node) => !this.#suspended.includes(node));
+    this.#suspended = [...nodes];
+    for (const node of running) await this.kill(node);
   }
 
   async kill(node: string): Promise<void> {
@@ -109,7 +117,7 @@ export class Services {
   /** Docker reports an exit only after the time of dozens of experiments, so the tap is asked. */
   async #isReady(node: string, listens: boolean): Promise<boolean> {
     const { session } = this.#context;
-    if (this.#stopped.includes(node)) return true;
+    if (this.#stopped.includes(node) || this.#suspended.includes(node)) return true;
     if (session.find(node)?.state !== 'running') return false;
     if (!listens) return true;
     const asked = session.taps.tapOf(node)?.then((tap) => tap.isListening());

@@ -28,6 +28,7 @@ import { runExperiment } from './lab.ts';
 import { endLeftTransaction } from './left-transactions.ts';
 import { worksAgain, type Repeat } from './recovery.ts';
 import { FormFailures } from './form-failures.ts';
+import { StoppedWorkers } from './stopped-workers.ts';
 import { derive } from './variants.ts';
 
 /** Times with a resolution of a second must differ between two repeats, to be recognized. */
@@ -51,6 +52,7 @@ export type Context = {
 };
 
 export class Tester {
+  readonly workers: StoppedWorkers;
   readonly #context: Context;
   /** The wrong outcomes that are confirmed. */
   #confirmed: { write: number; check: string; cause: Cause }[] = [];
@@ -66,7 +68,7 @@ export class Tester {
   #slowestRecoveryMs = 0;
 
   constructor(context: Context) {
-    this.#context = context;
+    [this.#context, this.workers] = [context, new StoppedWorkers(context)];
     this.#forms = new FormFailures(context.bench.writes, (plan) =>
       this.attempt(plan, () => this.#jobsMs(plan), this.#jobsMs(plan)),
     );
@@ -96,7 +98,8 @@ export class Tester {
           sent.map((one) => experiments.normalOf(one)),
           calls,
         ),
-    });
+      runWorkers: async (draft, seen) => this.#needsWorkers(draft) && this.workers.run(seen).then(() => true),
+    }).finally(() => this.workers.stop());
     const write = experiments.parentOf(plan.write);
     const isUsedUp = experiment.responses.some(
       ({ isAcknowledged }, index) => isAcknowledged && plan.sent[index] === plan.write,
@@ -105,6 +108,23 @@ export class Tester {
     if (isInterruption(plan)) this.#interrupted = write;
     else if (hasWorked(experiment) && this.#interrupted === write) this.#interrupted = null;
     return endLeftTransaction(bench.services, experiment, () => this.attempt({ write, sent: [write] }, () => waitsMs));
+  }
+
+  /** A stopped worker may repair a wrong outcome, and may repeat a call whose response was lost. */
+  #needsWorkers(draft: Experiment): boolean {
+    const { experiments } = this.#context;
+    if (!this.workers.areAny || experiments.faultOf(draft) === null || !draft.isInForce) return false;
+    if (experiments.judge(draft).kind === null) return this.#recoveryFor(draft)?.beforeWorkers !== undefined;
+    return draft.waitedMs >= Math.max(SETTLE_MS, this.#jobsMs(draft)) && !this.#isListed(draft);
+  }
+
+  /** For a lost response, the experiment that has cut the same call before it was served, and has ended right. */
+  #recoveryFor({ write, sent, action }: ExperimentPlan): Recorded | undefined {
+    const { experiments } = this.#context;
+    if (action?.type !== 'cut-after') return undefined;
+    return experiments
+      .like({ write, sent, action: { ...action, type: 'cut-before' } })
+      .find((one) => one.isInForce && experiments.judge(one).kind === null);
   }
 
   /** The response to a second delivery without a fault. It is not recorded, because `twice` judges that experiment. */
@@ -284,10 +304,7 @@ export class Tester {
     const write = experiments.parentOf(plan.write);
     if (bench.services.hasRestarted) await this.#recover(write);
     const normal = experiments.normalOf(write);
-    const { action } = plan;
-    const unserved =
-      action?.type === 'cut-after' ? experiments.like({ ...plan, action: { ...action, type: 'cut-before' } }) : [];
-    const recovered = unserved.find((one) => one.isInForce && experiments.judge(one).kind === null);
+    const recovered = this.#recoveryFor(plan);
     let [wasWrong, lastMs, traces] = [false, 0, ''];
     const patience = (draft: Experiment): number => {
       const [judgement, causes] = [experiments.judge(draft), experiments.causesOf(draft)];

@@ -85,6 +85,11 @@ export const coverageTexts: Record<ResilienceMessage['text'], Text> = {
     'écritures d’arrière-plan du test de fumée non testées, car elles sont périodiques ou trop tardives : {names}',
     'escrituras en segundo plano de la prueba de humo sin probar, porque son periódicas o llegan demasiado tarde: {names}',
   ],
+  'resilience.write.slow-worker': [
+    'the jobs of {service} were not tested, because it pauses for more than 11 s between polls. It ran only to repair wrong outcomes. Shorten that pause for the test',
+    'les tâches de {service} n’ont pas été testées, car il attend plus de 11 s entre deux interrogations. Il n’a servi qu’à réparer les résultats faux. Réduisez cette attente pour le test',
+    'las tareas de {service} no se probaron, porque espera más de 11 s entre consultas. Solo se ejecutó para reparar resultados erróneos. Acorte esa espera para la prueba',
+  ],
   'resilience.write.encrypted': [
     'transactions and jobs are not recognized under TLS, so their races can pass. Turn it off for the test: {names}',
     'sous TLS, les transactions et les tâches ne sont pas reconnues, et leurs accès concurrents peuvent passer. Désactivez-le pour le test : {names}',

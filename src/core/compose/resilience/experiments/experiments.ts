@@ -23,6 +23,7 @@ import { comparesReads, isRace, meetsJob } from './points.ts';
 import { judgeRenewedKey } from './renewed-keys.ts';
 import { judgeLag, judgeReplicas } from './replicas.ts';
 import { judgeSecondDeletion } from './second-deletions.ts';
+import { judgeRepair } from './slow-workers.ts';
 import { judgeOvertaken, judgeReads, judgeRolledBack } from './stale-reads.ts';
 import { TRIGGERS, type Cause } from './write-row.ts';
 
@@ -59,7 +60,7 @@ export class Experiments {
     else if (event.type === 'write-untested') this.untested.set(event.write, event.reason);
     else if (event.type === 'write-derived') this.#derived.set(event.write, event);
     else if (event.type === 'write-tested') this.#tested.add(`${event.write} ${event.fault}`);
-    else if (event.type === 'background') this.#addBackground(event.calls);
+    else if (event.type === 'background') this.#addBackground(event);
     else if (event.type === 'write-relearned' && event.hasLateJob) this.#supersede(event.write);
     else if (event.type === 'write-relearned')
       this.#all.set(
@@ -83,7 +84,8 @@ export class Experiments {
     for (const cache of [this.#normals, this.#judgements]) cache.delete(write);
   }
 
-  #addBackground(calls: Setting['background']): void {
+  #addBackground({ calls, queues = [] }: EventOf<'background'>): void {
+    for (const queue of queues) this.#jobTables.add(queue);
     this.setting = { ...this.setting, background: [...this.setting.background, ...calls] };
     for (const cache of [this.#normals, this.#judgements]) cache.clear();
   }
@@ -204,7 +206,8 @@ export class Experiments {
     const { write } = experiment;
     this.#noteJobTables(experiment);
     const known = this.#judgements.get(this.parentOf(write)) ?? new WeakMap<Experiment, Judgement>();
-    const judgement = known.get(experiment) ?? this.#judgeAnew(experiment);
+    const judgement =
+      known.get(experiment) ?? judgeRepair(this.normalOf(write), experiment, (one) => this.#judgeAnew(one));
     this.#judgements.set(this.parentOf(write), known.set(experiment, judgement));
     return judgement;
   }

@@ -17,7 +17,7 @@ const SUSPICION_MS = 3_000;
 /** For the retry of a job that has failed without a trace, or has done its work and has not been acknowledged. */
 const RETRY_MS = 10_000;
 /** A job that a worker has taken returns only when its lock has expired. BullMQ takes up to 90 s. */
-const ARRIVAL_MS = 100_000;
+export const ARRIVAL_MS = 100_000;
 /** How much longer a backoff may be than the one before it. */
 const JITTER = 1.5;
 /** Some jobs are retried without end. */

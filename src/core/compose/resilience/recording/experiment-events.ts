@@ -167,6 +167,8 @@ const experiment = plan.extend({
   changes: z.array(change),
   /** The changes just before the held job, or the held follow-up, was released. */
   interim: z.array(change).exactOptional(),
+  /** The outcome before the stopped workers were started, if they were. */
+  beforeWorkers: z.object({ calls: z.array(call), changes: z.array(change) }).exactOptional(),
   /** For an experiment with reads, how their last responses differ from those before the write. */
   shown: z.array(change).exactOptional(),
   /** How long after the last response the stores last changed, and how long they were watched. */
