@@ -58,6 +58,20 @@ test.each([
   expect(await send()).toEqual(end);
 });
 
+test.each([
+  ['a second last chunk', 'Transfer-Encoding: chunked\r\nConnection: close\r\n\r\n5\r\nwhole\r\n0\r\n\r\n0\r\n\r\n'],
+  ['more than its length', 'Content-Length: 5\r\n\r\nwhole<!-- 3 ms -->'],
+  ['bare line feeds', 'Content-Length: 5\n\nwhole'],
+  ['a length beside its chunks', 'Content-Length: 5\r\nTransfer-Encoding: chunked\r\n\r\n5\r\nwhole\r\n0\r\n\r\n'],
+  ['20 kB of headers', `Link: ${'a'.repeat(20_000)}\r\nContent-Length: 5\r\n\r\nwhole`],
+])('reads a response with %s, as a browser does', async (_, rest) => {
+  server.on('request', ({ socket }) => socket.end(`HTTP/1.1 200 OK\r\n${rest}`));
+  let body = '';
+  const options = { defaultHeaders: {}, signal: over.signal, onData: (chunk: Buffer) => (body += String(chunk)) };
+  const end = await sendRequest(`http://${addressOf(server)}/`, { method: 'GET', headers: {}, body: null }, options);
+  expect([end, body]).toEqual([{ outcome: 'complete', status: 200 }, 'whole']);
+});
+
 test('an endless response ends at the deadline', async () => {
   server.on('request', (_, response) => {
     response.writeHead(200, { 'Content-Type': 'text/event-stream' });

@@ -26,6 +26,8 @@ export type SendOptions = {
 
 /** How long `probe` keeps reading a response after its status line before it closes the connection. */
 const PROBE_DRAIN_MS = 1_000;
+/** As in Chromium. */
+const HEADER_BYTES_MAX = 256 * 1_024;
 
 export type ProbeResult = { status: number | null; error: null } | { status: null; error: string };
 
@@ -66,7 +68,10 @@ export function sendRequest(url: string, request: OutgoingRequest, options: Send
     ...nodeHeaders(request.headers),
   };
   let status: number | null = null;
+  let received: http.IncomingMessage | undefined;
   const fail = (error: Error): void => {
+    // Browsers ignore whatever follows a complete response, such as a second last chunk.
+    if (received?.complete && 'rawPacket' in error) return;
     onError?.(error);
     if (signal.aborted) reject(signal.reason as Error);
     else resolve({ outcome: status === null ? 'no-response' : 'truncated', status });
@@ -78,10 +83,13 @@ export function sendRequest(url: string, request: OutgoingRequest, options: Send
     // Accept any certificate, because local services have self-signed ones.
     rejectUnauthorized: false,
     agent: false,
+    // Accept the responses that browsers do. No connection is reused, so none can be mistaken for the next.
+    insecureHTTPParser: true,
+    maxHeaderSize: HEADER_BYTES_MAX,
   });
   outgoing.on('error', fail);
   outgoing.once('response', (response) => {
-    status = response.statusCode ?? null;
+    [received, status] = [response, response.statusCode ?? null];
     onStatus?.(status, response.headers);
     response.once('end', () => resolve({ outcome: 'complete', status }));
     if (onData) response.on('data', onData);
