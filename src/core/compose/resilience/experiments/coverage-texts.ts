@@ -90,6 +90,11 @@ export const coverageTexts: Record<ResilienceMessage['text'], Text> = {
     'les tâches de {service} n’ont pas été testées, car il attend plus de 11 s entre deux interrogations. Il n’a servi qu’à réparer les résultats faux. Réduisez cette attente pour le test',
     'las tareas de {service} no se probaron, porque espera más de 11 s entre consultas. Solo se ejecutó para reparar resultados erróneos. Acorte esa espera para la prueba',
   ],
+  'resilience.write.varying': [
+    'no fault could be aimed at {names}, whose text differs in each request',
+    'aucune panne n’a pu viser {names}, dont le texte change à chaque requête',
+    'ningún fallo pudo dirigirse a {names}, cuyo texto cambia en cada solicitud',
+  ],
   'resilience.write.encrypted': [
     'transactions and jobs are not recognized under TLS, so their races can pass. Turn it off for the test: {names}',
     'sous TLS, les transactions et les tâches ne sont pas reconnues, et leurs accès concurrents peuvent passer. Désactivez-le pour le test : {names}',
