@@ -88,15 +88,7 @@ export class CallGate {
   /** By the id of the call whose response is held. */
   readonly #delivered = new Map<number, Connection>();
   readonly #packet = new Packet();
-  /** The order of the words is ignored, because a client that keeps its columns in a hash table lists them in any order. */
-  readonly #digestOf = memoize(CACHED_NAMES_MAX, (name) =>
-    hashOf(this.#salt, [
-      name
-        .split(/[\s,()=]+/)
-        .sort()
-        .join(),
-    ]),
-  );
+  readonly #digestOf = memoize(CACHED_NAMES_MAX, (name) => hashOf(this.#salt, [name]));
   #lastId = 0;
 
   constructor(ports: GatePorts, salt: string) {

@@ -68,6 +68,10 @@ export function acknowledgementIn(protocol: TapProtocol, { bytes, payloadStart, 
   return isAck === true ? { name: 'ack', role: 'write' } : null;
 }
 
+/** Without values or order, because a client that keeps its columns in a hash table lists them differently each time. */
+const wordsOf = (statement: string): string =>
+  [...new Set(statement.split(/(?:[\s,()=?]|\$\d+|\bNULL\b)+/))].sort().join(' ');
+
 /** The positions of one connection's calls. */
 export class CallPositions {
   /** The open transaction's latest write. Empty if it has none; null if no BEGIN was seen. */
@@ -91,7 +95,11 @@ export class CallPositions {
   #callAt(protocol: TapProtocol, decoded: DecodedRequests, index: number): Pick<Position, 'name' | 'role'> {
     const command = decoded.commands?.[index] ?? '';
     const role = roleOf(protocol, decoded, index);
-    const name = decoded.queries?.[index]?.statement ?? command;
+    const query = decoded.queries?.[index];
+    // A statement is shortened, so it may end at any of its columns.
+    const name = query?.statement
+      ? wordsOf(role === 'write' && !query.isTruncated ? query.redacted : query.statement)
+      : command;
     const written = this.#written;
     if (COMMIT.test(command)) {
       this.#written = null;

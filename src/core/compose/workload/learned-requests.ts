@@ -55,7 +55,7 @@ const LOGIN_PATH =
   /(?:^(?:\/(?:api|rest|v\d+|users?|accounts?|admin|security|jwt))*|\/auth)(?:\/(?:auth|authorize|tokens?|sessions?|refresh))+(?:\/new)?\/?$/i;
 const SIGN_UP =
   /regist|sign[-_]?up|join|enrol|create_?(?:user|account|customer|admin)|(?:user|account|customer)Create|\/(?:user|account|customer|member)s?(?:\/(?:add|new|create))?\/?$/i;
-const PASSWORD = /passw(?:or)?d|^pwd$/i;
+const PASSWORD = /passw(?:or)?d|^(?:pwd|_?pass)$/i;
 export const TOKEN = /^[\w+/=.|-]{16,}$/;
 const STREAM_PATH = /\/(?:socket\.io|sockjs)\//;
 /** How many fields are tried one by one. */

@@ -10,6 +10,8 @@ import { cookiesOf, valuesIn, type ResponseValue } from './response-values.ts';
 import { fromByteString } from './shell-words.ts';
 
 const STEPS_MAX = 12;
+/** A shorter value may occur in a request by chance. */
+const TOKEN_LENGTH_MIN = 8;
 
 /** A request with placeholders for the values that it takes from earlier steps. `endsSession`: the cookies so far are dropped after it. */
 export type Step = Template & { noted: Noted; endsSession?: boolean };
@@ -110,6 +112,22 @@ export function* chainsOf(
   }
 }
 
+/** Edits its address, headers and body. `convert` turns a byte string into the form of that text. */
+function mapTexts(
+  request: RequestSpec,
+  edit: (text: string, convert: (bytes: string) => string) => string,
+): RequestSpec {
+  const headers = Object.entries(request.headers).map(
+    ([name, lines]) => [name, [lines].flat().map((line) => edit(line, fromByteString))] as const,
+  );
+  return {
+    ...request,
+    address: edit(request.address, fromByteString),
+    headers: Object.fromEntries(headers),
+    ...bodyOf(request.body === null ? null : edit(atob(request.body), String)),
+  };
+}
+
 /** One copy of a chain. Like a browser, it sends the cookies that its earlier steps received. */
 export class ChainCopy {
   readonly #steps: readonly MarkedStep[];
@@ -140,19 +158,25 @@ export class ChainCopy {
     return found && encode(found.value);
   }
 
+  /** `request` with this copy's cookies and tokens, wherever it has those that `step` had in the smoke test. */
+  renew(step: Step, request: RequestSpec): RequestSpec {
+    const original = new ChainCopy([], '');
+    const tokens = step.carried.map((one) => [original.#valueOf(one), this.#valueOf(one)]);
+    const cookies = [...cookiesSent(step.noted)].map(([name, value]) => [value, this.#cookies.get(name)]);
+    return mapTexts(request, (text, convert) =>
+      [...tokens, ...cookies].reduce(
+        (all, [old = '', fresh = old]) =>
+          old.length < TOKEN_LENGTH_MIN ? all : all.replaceAll(convert(old), () => convert(fresh)),
+        text,
+      ),
+    );
+  }
+
   request({ spec, carried, noted }: MarkedStep): RequestSpec {
     const marked = noted.kind === 'write' ? withMark(spec, this.#mark) : spec;
-    const fill = (text: string, convert = fromByteString): string =>
-      carried.reduce((all, one) => all.replaceAll(one.placeholder, () => convert(this.#valueOf(one) ?? '')), text);
-    const headers = Object.entries(marked.headers).map(
-      ([name, lines]) => [name, [lines].flat().map((line) => fill(line))] as const,
+    const request = mapTexts(marked, (text, convert) =>
+      carried.reduce((all, one) => all.replaceAll(one.placeholder, () => convert(this.#valueOf(one) ?? '')), text),
     );
-    const request = {
-      ...marked,
-      address: fill(marked.address),
-      headers: Object.fromEntries(headers),
-      ...bodyOf(marked.body === null ? null : fill(atob(marked.body), String)),
-    };
     return withCookies(request, [...this.#cookies]);
   }
 }

@@ -3,7 +3,8 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Values } from '#core/compose/resilience/experiments/encode.ts';
 import type { TimedCall } from '#core/compose/resilience/experiments/late-jobs.ts';
 import type { Setting } from '#core/compose/resilience/experiments/normal-outcome.ts';
-import type { Gates } from './gates.ts';
+import type { Experiment, ExperimentCall } from '#core/compose/resilience/recording/experiment-events.ts';
+import type { Gates, SeenCall } from './gates.ts';
 import type { Services } from './services.ts';
 import type { TrackedStores } from './tracked-stores.ts';
 import type { Writes } from './writes.ts';
@@ -18,6 +19,23 @@ export type Bench = {
   late: { polls: ReadonlyMap<string, string>; writes: readonly TimedCall[] };
   signal: AbortSignal;
   writes: Writes;
+};
+
+export type Timing = {
+  /** How long after the last response to wait for further changes, given the outcome so far. */
+  patienceMs(draft: Experiment): number;
+  /** How long the jobs of one write take. */
+  jobsMs: number;
+  /** How far the replicas are behind under `lag`. */
+  lagMs: number;
+  /** The response to a second delivery without a fault. */
+  duplicateStatus?: number | null;
+  /** Whether nothing is left of these writes after these calls. */
+  areComplete?(sent: number[], calls: ExperimentCall[]): boolean;
+  /** The keys of the calls that have kept a second write busy for a whole hold. A later hold does not outwait them. */
+  lockPolls?: Set<string>;
+  /** Runs the stopped workers if this outcome needs them, and returns whether it did. */
+  runWorkers?(draft: Experiment, seen: readonly SeenCall[]): Promise<boolean>;
 };
 
 /** An outcome is read when no call has followed for this long. If none is expected, it is enough that none is in flight. */

@@ -4,6 +4,10 @@ import type { ExperimentCall, ExperimentPlan } from '#core/compose/resilience/re
 import type { Bench } from './bench.ts';
 import type { SeenCall } from './gates.ts';
 
+/** A loop over rows is quicker than this, and a client that waits for a lock pauses for longer. */
+const PAUSE_MS = 20;
+const ROUNDS_MIN = 3;
+
 export class CallLog {
   /** In the order in which they were reported. */
   readonly seen: SeenCall[] = [];
@@ -29,6 +33,21 @@ export class CallLog {
   since(sinceMs: number): ExperimentCall[] {
     const later = this.seen.filter(({ atMs }) => atMs > sinceMs);
     return later.toSorted((a, b) => a.atMs - b.atMs).map(({ call }) => call);
+  }
+
+  /** The keys of the latest calls, if the same ones have come several times in a row with pauses. `sinceMs` is on the taps' clock. */
+  loopSince(sinceMs: number): string[] {
+    const rounds: string[][] = [];
+    let nextMs = Infinity;
+    for (const { call, atMs } of this.seen.toReversed()) {
+      if (atMs <= sinceMs || rounds.length > ROUNDS_MIN) break;
+      if (this.#bench.gates.background.has(callKey(call))) continue;
+      if (nextMs - atMs >= PAUSE_MS) rounds.push([]);
+      rounds.at(-1)?.push(callKey(call));
+      nextMs = atMs;
+    }
+    const latest = rounds.slice(0, ROUNDS_MIN).map(String);
+    return latest.length === ROUNDS_MIN && new Set(latest).size === 1 ? (rounds[0] ?? []) : [];
   }
 
   /**

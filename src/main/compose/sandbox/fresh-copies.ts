@@ -15,6 +15,8 @@ export type Prepared = {
   request: ProjectRequest;
   /** Another write, with the ids and cookies that this copy's steps have received. */
   adapt?(other: Step): ProjectRequest;
+  /** A variant of the write, with the cookies and tokens that this copy's steps have received. */
+  renew?: (variant: ProjectRequest) => ProjectRequest;
 };
 export type FreshCopy = {
   /** The state before its first step. */
@@ -54,7 +56,12 @@ export function freshCopyOf(history: History, steps: readonly Step[], fieldsOf: 
         const response = await fetch(requestOf(step), step.noted.captured.response);
         if (response === null || !copy.receive(step, response)) return null;
       }
-      return write ? { request: requestOf(write), adapt: (other) => requestOf(markStep(other, [], 0, AS_SENT)) } : null;
+      if (!write) return null;
+      return {
+        request: requestOf(write),
+        adapt: (other) => requestOf(markStep(other, [], 0, AS_SENT)),
+        renew: ({ spec, target }) => new ProjectRequest(copy.renew(write, spec), target, []),
+      };
     },
   };
 }

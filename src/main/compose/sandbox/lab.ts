@@ -23,6 +23,7 @@ import {
   STALLED_MS,
   untilQuiet,
   type Bench,
+  type Timing,
 } from './bench.ts';
 import { CallLog } from './call-log.ts';
 import { CrashWatch } from './crash-watch.ts';
@@ -33,20 +34,6 @@ import { reachOf, redeliver, type Sender } from './redelivery.ts';
 import { StatementFailure } from './statement-failure.ts';
 
 type Response = Experiment['responses'][number];
-export type Timing = {
-  /** How long after the last response to wait for further changes, given the outcome so far. */
-  patienceMs(draft: Experiment): number;
-  /** How long the jobs of one write take. */
-  jobsMs: number;
-  /** How far the replicas are behind under `lag`. */
-  lagMs: number;
-  /** The response to a second delivery without a fault. */
-  duplicateStatus?: Response['status'];
-  /** Whether nothing is left of these writes after these calls. */
-  areComplete?(sent: number[], calls: ExperimentCall[]): boolean;
-  /** Runs the stopped workers if this outcome needs them, and returns whether it did. */
-  runWorkers?(draft: Experiment, seen: readonly SeenCall[]): Promise<boolean>;
-};
 
 const READ_MS = 200;
 /** The pause before a refused retry is sent again. */
@@ -103,6 +90,7 @@ class Trial {
   #inFlight = 0;
   #isInForce: boolean;
   #hasFailed = false;
+  #isBlocked = false;
   /** The calls of the reads that show the outcome are no part of it. */
   #isObserving = false;
   #interim: RowChange[] | undefined;
@@ -308,7 +296,12 @@ class Trial {
       // A poll is no activity, so the silence before it is no stall.
       const stalledMs = STALLED_MS + (action?.awaitsJobs && endedMs < Infinity ? jobsMs : 0);
       const idleMs = hasEnded ? this.#quietMsAfter(sent.slice(1), held?.atMs) : stalledMs;
-      return Date.now() - heldMs >= HOLD_MS_MAX || hasStalled(this.#bench, idleMs, heldMs);
+      const isOver = Date.now() - heldMs >= HOLD_MS_MAX;
+      const polls = endedMs < Infinity ? [] : this.#log.loopSince(held?.atMs ?? 0);
+      const { lockPolls } = this.#timing;
+      if (isOver) for (const key of polls) lockPolls?.add(key);
+      const isLockedOut = polls.length > 0 && polls.every((key) => lockPolls?.has(key));
+      return isOver || isLockedOut || hasStalled(this.#bench, idleMs, heldMs);
     };
     while (held !== null && !this.#areBothHeld && !(await mayRelease())) await delay(POLL_MS, undefined, { signal });
     const isOwn = (call: ExperimentCall): boolean => !gates.background.has(callKey(call)) && call.role !== 'setup';
@@ -316,6 +309,7 @@ class Trial {
     this.#isInForce =
       held !== null &&
       (endedMs < Infinity || meanwhile.some(({ to }) => to === held.call.to || setting.stores.includes(to)));
+    this.#isBlocked = held !== null && endedMs === Infinity;
     if (this.#areBothHeld) await this.#overlap();
     if (isFollowUp(this.#plan) && held !== null && endedMs < Infinity) this.#interim = await stores.changes();
     this.release();
@@ -369,6 +363,7 @@ class Trial {
         calls: this.#log.recordedIn(this.#plan),
         changes,
         ...(this.#crashes.hasCrashed && { hasCrashed: true }),
+        ...(this.#isBlocked && { isBlocked: true }),
         ...(shown && { shown }),
         ...(this.#interim && { interim: values.encode(this.#interim, { prepared }) }),
         ...(beforeWorkers && { beforeWorkers }),

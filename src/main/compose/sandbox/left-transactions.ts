@@ -7,26 +7,26 @@ import type { Experiment } from '#core/compose/resilience/recording/experiment-e
 import type { Services } from './services.ts';
 
 /**
- * Marks the experiment if its failed transaction is still open, and ends that. A client may also have closed the connection, so
+ * Says how the experiment has left its failed transaction, and ends an open one. A client may also have closed the connection, so
  * a plain `repeat` decides. In PostgreSQL it fails on that connection, and in MySQL the locks keep its state from being restored.
  */
 export async function endLeftTransaction(
   services: Pick<Services, 'nodesOf' | 'kill' | 'awaitRunning'>,
   experiment: Experiment,
   repeat: () => Promise<Experiment>,
-): Promise<Experiment> {
+): Promise<'ended' | 'closed' | 'open'> {
   const { before, after } = callsAroundFailure(experiment);
   const failed = before.at(-1);
-  if (experiment.action?.type !== 'error' || !failed || after.some(endsTransaction)) return experiment;
+  if (experiment.action?.type !== 'error' || !failed || after.some(endsTransaction)) return 'ended';
   const isOpen = await repeat().then(
     ({ responses, calls }) =>
       !responses[0]?.isAcknowledged && calls.some(({ connection }) => connection === failed.connection),
     (error: unknown) => messageOf(error).includes(STAYS_OPEN) || Promise.reject(error),
   );
-  if (!isOpen) return experiment;
+  if (!isOpen) return 'closed';
   // An application on the host cannot be restarted.
   const callers = services.nodesOf(failed.from);
   for (const node of callers.length > 0 ? callers : services.nodesOf(failed.to)) await services.kill(node);
   await services.awaitRunning();
-  return { ...experiment, isLeftOpen: true };
+  return 'open';
 }

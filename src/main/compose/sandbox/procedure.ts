@@ -21,6 +21,7 @@ import { deletesAgain } from '#core/compose/resilience/experiments/second-deleti
 import {
   encryptedEdgesOf,
   failingInRaces,
+  infallibleStoresOf,
   optionalStepsOf,
   orderedDeliveriesOf,
   strandedByCuts,
@@ -51,7 +52,7 @@ export class Procedure {
   }
 
   async run(): Promise<void> {
-    const { experiments, record, bench } = this.#context;
+    const { experiments, record } = this.#context;
     const learner = new Learner(this.#context, this.#tester);
     const replicas = new ReplicaCheck(this.#context, this.#tester, learner);
     const begin = async (write: number): Promise<void> => {
@@ -73,12 +74,14 @@ export class Procedure {
     });
     this.#noteLateWrites(search.unexplained);
     for (const names of ignoredStatusesOf(experiments)) this.#note(message('resilience.write.status', names));
-    const optional = optionalStepsOf(experiments).join(', ');
-    if (optional) this.#note(message('resilience.write.optional', { names: optional }));
-    const unguarded = unguardedTransitionsOf(experiments).join(', ');
-    if (unguarded) this.#note(message('resilience.write.unguarded', { names: unguarded }));
-    const encrypted = listOf(encryptedEdgesOf(experiments));
-    if (encrypted) this.#note(message('resilience.write.encrypted', { names: encrypted }));
+    const lists = {
+      optional: optionalStepsOf(experiments).join(', '),
+      unguarded: unguardedTransitionsOf(experiments).join(', '),
+      encrypted: listOf(encryptedEdgesOf(experiments)),
+      infallible: listOf(infallibleStoresOf(experiments)),
+    };
+    for (const [name, names] of Object.entries(lists))
+      if (names) this.#note(message(`resilience.write.${name}`, { names }));
     await replicas.stopSurplus();
     if (experiments.setting.faults.includes('pair')) await this.#checkPairs();
     for (const names of unpreparedPairsOf(experiments)) this.#note(message('resilience.write.unprepared', names));
@@ -88,10 +91,7 @@ export class Procedure {
     if (ordered) this.#note(message('resilience.write.ordered', { request: ordered }));
     const stranded = strandedByCuts(experiments).join(', ');
     if (stranded) this.#note(timed('resilience.write.stranded', RESPONSE_TIMEOUT_MS, { request: stranded }));
-    const canKill = (service: string): boolean => bench.services.nodesOf(service).length > 0;
-    await this.#forEach((write) =>
-      this.#check(write, 'kill', () => this.#interrupt(write, killsOf(experiments.normalOf(write), canKill))),
-    );
+    await this.#forEach((write) => this.#check(write, 'kill', () => this.#kill(write)));
     await replicas.startAll();
     await this.#tester.workers.start();
   }
@@ -156,6 +156,21 @@ export class Procedure {
     if (bench.writes.readsOf(write).length === 0) return;
     for (const action of cacheCutsOf(experiments.normalOf(write)))
       await this.#survives({ write, sent: [write], action });
+  }
+
+  /** The few usual calls may miss the one at which a cut has left half a write. */
+  async #kill(write: number): Promise<void> {
+    const { experiments, bench } = this.#context;
+    const canKill = (service: string): boolean => bench.services.nodesOf(service).length > 0;
+    await this.#interrupt(write, killsOf(experiments.normalOf(write), canKill));
+    const wrong = experiments.from(write).filter((one) => experiments.causesOf(one).length > 0);
+    if (wrong.some(({ action }) => action?.type === 'kill')) return;
+    const [point] = wrong
+      .filter((one) => experiments.judge(one).kind === 'partial-write')
+      .flatMap(({ action }) =>
+        action?.type === 'cut-before' && !action.isRead && !action.hasReads ? action.point : [],
+      );
+    if (point && canKill(point.from)) await this.#interrupt(write, [{ type: 'kill', point }]);
   }
 
   /** Where a cut has done damage already, an error would only show the same again. */

@@ -13,6 +13,7 @@ import {
 import { readsShowing, showsSecond } from '#core/compose/resilience/experiments/stale-reads.ts';
 import type { Experiment } from '#core/compose/resilience/recording/experiment-events.ts';
 import { nearDuplicatesOf, stopsDuplicate } from './near-duplicates.ts';
+import { SessionLocks } from './session-locks.ts';
 import type { Context, Tester } from './tester.ts';
 import { besideSibling, raceClients, type Gap } from './two-clients.ts';
 import {
@@ -33,9 +34,10 @@ const FOLLOW_UPS_MAX = 4;
 export class Races {
   readonly #context: Context;
   readonly #tester: Tester;
+  readonly #sessions: SessionLocks;
 
   constructor(context: Context, tester: Tester) {
-    [this.#context, this.#tester] = [context, tester];
+    [this.#context, this.#tester, this.#sessions] = [context, tester, new SessionLocks(context, tester)];
   }
 
   /** A counter that stops at zero hides that its last record was taken off twice. */
@@ -153,9 +155,15 @@ export class Races {
 
   /** Runs two writes at once, from the state before the first. Returns false unless both are valid in that state. */
   async run(write: number, other: number): Promise<boolean> {
+    if (!(await this.#isValidBefore(write, other))) return false;
+    return this.#sessions.run([write, other], (...pair) => this.#race(...pair));
+  }
+
+  async #race(write: number, other: number): Promise<Experiment[] | null> {
     const { experiments } = this.#context;
-    for (const one of [other, write]) if (!(await this.#isValidBefore(write, one))) return false;
-    if (!(await this.#tester.referOnce({ write, sent: [other, write] })).isInForce) return false;
+    for (const one of [other, write]) if (!(await this.#isValidBefore(write, one))) return null;
+    if (!(await this.#tester.referOnce({ write, sent: [other, write] })).isInForce) return null;
+    const held: Experiment[] = [];
     const isSymmetric = experiments.parentOf(write) === experiments.parentOf(other);
     const orders: [number, number][] = [
       [write, other],
@@ -163,9 +171,13 @@ export class Races {
     ];
     for (const [first, second] of orders.slice(0, isSymmetric ? 1 : 2)) {
       const normals = [experiments.normalOf(first), experiments.normalOf(second)] as const;
-      for (const action of [...holdsOf(...normals), ...holdsAtOnceOf(...normals), ...overlapsOf(...normals)])
-        if ((await this.#tester.test({ write, sent: [first, second], action })) && write !== other) return true;
+      for (const action of [...holdsOf(...normals), ...holdsAtOnceOf(...normals), ...overlapsOf(...normals)]) {
+        const plan = { write, sent: [first, second], action };
+        const isWrong = await this.#tester.test(plan);
+        held.push(...experiments.like(plan).slice(-1));
+        if (isWrong && write !== other) return held;
+      }
     }
-    return true;
+    return held;
   }
 }

@@ -2,7 +2,8 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { ServiceEdge } from '#core/compose/resilience/edge.ts';
 import { mayBeBookkeeping } from '#core/compose/resilience/experiments/bookkeeping.ts';
-import type { Experiments, Recorded } from '#core/compose/resilience/experiments/experiments.ts';
+import { planKey, type Experiments, type Recorded } from '#core/compose/resilience/experiments/experiments.ts';
+import { mayDifferByChance } from '#core/compose/resilience/experiments/judge.ts';
 import { isWrite, type NormalOutcome } from '#core/compose/resilience/experiments/normal-outcome.ts';
 import {
   areComplete,
@@ -34,6 +35,8 @@ import { derive } from './variants.ts';
 /** Times with a resolution of a second must differ between two repeats, to be recognized. */
 const REPEAT_GAP_MS = 1_100;
 const RETRY_MS = 200;
+/** A random digit that makes a name unique is the same in this many runs once in 10,000 times. */
+const REFERENCES_MAX = 5;
 
 /** How long a wrong outcome gets to turn right. */
 type Wait = 'full' | 'brief' | 'none';
@@ -64,6 +67,10 @@ export class Tester {
   #interrupted: number | null = null;
   /** By write, an experiment that has sent it twice in turn. */
   readonly #duplicates = new Map<number, Experiment>();
+  /** By the learned writes of a race, the calls with which the second one has kept asking for a lock. */
+  readonly #lockPolls = new Map<string, Set<string>>();
+  /** The plans in which the application closes its connection in place of a rollback. */
+  readonly #closing = new Set<string>();
   readonly #forms: FormFailures;
   #slowestRecoveryMs = 0;
 
@@ -88,7 +95,10 @@ export class Tester {
     const duplicateStatus =
       isInterruption(plan) && plan.sent.length > 1 ? await this.#duplicateStatusOf(plan.write) : null;
     const lagMs = plan.action?.type === 'lag' ? lagMsOf(experiments.normalOf(plan.write)) : 0;
+    const lockPolls = this.#lockPolls.get(String(experiments.writesIn(plan))) ?? new Set<string>();
+    this.#lockPolls.set(String(experiments.writesIn(plan)), lockPolls);
     const experiment = await runExperiment(bench, plan, {
+      lockPolls,
       patienceMs: patience,
       jobsMs: waitsMs,
       lagMs,
@@ -107,7 +117,11 @@ export class Tester {
     this.#unfinished = !isUsedUp && bench.writes.freshCopyOf(write)?.sharesSession ? write : null;
     if (isInterruption(plan)) this.#interrupted = write;
     else if (hasWorked(experiment) && this.#interrupted === write) this.#interrupted = null;
-    return endLeftTransaction(bench.services, experiment, () => this.attempt({ write, sent: [write] }, () => waitsMs));
+    if (this.#closing.has(planKey(plan))) return experiment;
+    const repeat = (): Promise<Experiment> => this.attempt({ write, sent: [write] }, () => waitsMs);
+    const end = await endLeftTransaction(bench.services, experiment, repeat);
+    if (end === 'closed') this.#closing.add(planKey(plan));
+    return end === 'open' ? { ...experiment, isLeftOpen: true } : experiment;
   }
 
   /** A stopped worker may repair a wrong outcome, and may repeat a call whose response was lost. */
@@ -179,8 +193,11 @@ export class Tester {
       await this.settle();
       attempt = await this.attempt(plan, patience, waitsMs);
     }
-    if ((isInterruption(plan) || isRace(plan)) && experiments.causesOf(attempt).length > 0)
+    if ((isInterruption(plan) || isRace(plan)) && experiments.causesOf(attempt).length > 0) {
+      // The plain repeat that has found the connection closed has also replaced the form's message.
+      if (this.#closing.has(planKey(plan))) await this.attempt(plan, () => 0, waitsMs);
       attempt = await this.#forms.correct(plan, attempt);
+    }
     const experiment = this.keep(attempt);
     if (bench.services.exits.length > exits) await this.#recover(experiments.parentOf(plan.write));
     return experiment;
@@ -219,8 +236,8 @@ export class Tester {
     }
   }
 
-  /** A second run of a race's references shows what differs in them by chance, such as a time or a cache that has expired. */
-  async #repeatReferences(plan: ExperimentPlan): Promise<void> {
+  /** Another run of a race's references shows what differs in them by chance, such as a time or a cache that has expired. */
+  async #repeatReferences(plan: ExperimentPlan, runs: number): Promise<void> {
     const { experiments, bench } = this.#context;
     const { action } = plan;
     if (action?.type === 'read-during' || action?.type === 'write-during')
@@ -231,7 +248,7 @@ export class Tester {
       signal: bench.signal,
     });
     for (const order of new Set(references.map(({ sent }) => sent.join())))
-      if (references.filter(({ sent }) => sent.join() === order).length < 2)
+      if (references.filter(({ sent }) => sent.join() === order).length < runs)
         await this.refer({ write: plan.write, sent: order.split(',').map(Number) });
   }
 
@@ -245,7 +262,13 @@ export class Tester {
     await this.#referToRead(suspect);
     const canConfirm = !isRace(plan) || (await this.#referToOrders(suspect));
     if (!canConfirm || this.#isListed(suspect)) return experiments.causesOf(suspect).length > 0;
-    await this.#repeatReferences(plan);
+    await this.#repeatReferences(plan, 2);
+    for (
+      let runs = 3;
+      runs <= REFERENCES_MAX && isRace(plan) && mayDifferByChance(experiments.judge(suspect));
+      runs += 1
+    )
+      await this.#repeatReferences(plan, runs);
     if (experiments.causesOf(suspect).length === 0) return false;
     await this.#repeatWithControl(plan, suspect);
     if (isConfirmed(experiments, suspect))
@@ -311,7 +334,7 @@ export class Tester {
       const isKnown = causes.every((cause) =>
         this.#confirmed.some((one) => isSameCause(cause, one.cause, one.write === write)),
       );
-      if (wasWrong && judgement.kind === null && !endsProcess(draft))
+      if (wasWrong && judgement.kind === null && !endsProcess(draft) && !draft.beforeWorkers)
         this.#slowestRecoveryMs = Math.max(this.#slowestRecoveryMs, draft.waitedMs);
       [wasWrong, traces] = [judgement.kind !== null, tracesOf(draft)];
       const hasWaited = wait !== 'full' || this.#timedOut.has(traces) || (causes.length > 0 && this.#isListed(draft));

@@ -37,6 +37,8 @@ type Entry = {
   readBefore?: Read[];
   /** The store whose changes only its reads show. */
   hiddenStore?: string | undefined;
+  /** In the experiments that start from it, this moves every request but its own first one to another session. */
+  renew?: Prepared['renew'];
   /** The connections of the workers that are kept behind it. */
   overtakers?: readonly ServiceEdge[] | undefined;
 };
@@ -57,6 +59,8 @@ export class Writes {
   #prepared = new Map<number, ProjectRequest | undefined>();
   /** The latest response to each write. */
   readonly #responses = new Map<number, Promise<HttpResponse | null>>();
+  /** The write from whose state the present experiment has started. */
+  #start = 0;
   /** An entry for each write of the present experiment. It is empty unless the write was acknowledged. */
   #sent: { write: number; request?: ProjectRequest; response?: HttpResponse }[] = [];
 
@@ -123,6 +127,10 @@ export class Writes {
     return this.#entries.push({ parent: write, request: undefined, successes: [], ...this.#entries[write], state }) - 1;
   }
 
+  useSecondSession(write: number, renew: Prepared['renew']): void {
+    Object.assign(this.#entries[write] ?? {}, { renew });
+  }
+
   /** Returns the number of a write that is never sent, so that an idle experiment can start from `state`. */
   addState(state: number): number {
     return this.#entries.push({ request: undefined, state, successes: [] }) - 1;
@@ -137,7 +145,7 @@ export class Writes {
 
   /** Prepares the fresh copies of an experiment. Returns how long their steps need to settle, or null if there are none. */
   async begin({ write, sent }: ExperimentPlan): Promise<number | null> {
-    [this.#prepared, this.#sent] = [new Map(), []];
+    [this.#prepared, this.#sent, this.#start] = [new Map(), [], write];
     let [first, settleMs]: [Prepared | null, number | null] = [null, null];
     for (const one of new Set([write, ...sent])) {
       const { copy, settleMs: ownMs = 0 } = this.#entries[one] ?? {};
@@ -165,7 +173,10 @@ export class Writes {
     write: number,
     { request, isRetry = false }: { request?: ProjectRequest; isRetry?: boolean } = {},
   ): Promise<{ response: Experiment['responses'][number]; headers: HttpResponse['headers'] }> {
-    const [chosen, exchange] = [Promise.resolve(request ?? this.#requestOf(write)), { write }];
+    const isFirst = write === this.#start && this.#sent.every((one) => one.write !== write);
+    const renew = request || isFirst ? undefined : this.#entries[this.#start]?.renew;
+    const chosen = Promise.resolve(request ?? this.#requestOf(write)).then((one) => (one && renew ? renew(one) : one));
+    const exchange = { write };
     this.#sent.push(exchange);
     const pending = chosen.then((one) => (one ? this.fetch(one, isRetry ? 1 : THROTTLED_ATTEMPTS) : null));
     this.#responses.set(write, pending);
@@ -191,7 +202,10 @@ export class Writes {
   }
 
   async #messageOf(write: number, request: ProjectRequest, response: HttpResponse): Promise<string[]> {
-    if (response.status < 300) return this.#pageMessageOf(this.#entries[write]?.parent ?? write, pageOf(response));
+    const { parent = write, successes = [] } = this.#entries[write] ?? {};
+    // A fatal error may replace the page with a bare sentence.
+    if (response.status < 300)
+      return this.#pageMessageOf(parent, successes.some(pageOf) ? (response.body ?? '') : pageOf(response));
     const location = String(response.headers['location'] ?? '');
     const load = async (headers: HttpResponse['headers']): Promise<string | null> => {
       const spec = pageRequestOf(request.spec, { ...response, headers });

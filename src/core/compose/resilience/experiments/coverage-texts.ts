@@ -95,6 +95,11 @@ export const coverageTexts: Record<ResilienceMessage['text'], Text> = {
     'aucune panne n’a pu viser {names}, dont le texte change à chaque requête',
     'ningún fallo pudo dirigirse a {names}, cuyo texto cambia en cada solicitud',
   ],
+  'resilience.write.infallible': [
+    'no statement could be made to fail in {names}, so an ignored error in a transaction can pass. This needs a login that may create triggers',
+    'aucune instruction n’a pu être mise en échec dans {names} : une erreur ignorée dans une transaction peut donc passer. Il faut un compte autorisé à créer des déclencheurs',
+    'no se pudo hacer fallar ninguna sentencia en {names}, así que un error ignorado en una transacción puede pasar. Hace falta un usuario que pueda crear disparadores',
+  ],
   'resilience.write.encrypted': [
     'transactions and jobs are not recognized under TLS, so their races can pass. Turn it off for the test: {names}',
     'sous TLS, les transactions et les tâches ne sont pas reconnues, et leurs accès concurrents peuvent passer. Désactivez-le pour le test : {names}',

@@ -94,6 +94,10 @@ export const isOtherState = (difference: Difference): boolean =>
   difference.type === 'value' &&
   Boolean(difference.expected?.isLabel && difference.seen?.isLabel);
 
+/** Whether only values of new rows are wrong. A few references may have agreed on a random one. */
+export const mayDifferByChance = ({ differences }: Judgement): boolean =>
+  differences.length > 0 && differences.every(({ op, type }) => op === 'insert' && type === 'value');
+
 /** Whether two writes have only moved the same number. */
 const isSum = (difference: Difference): boolean => difference.op === 'update' && difference.seen?.by !== undefined;
 
@@ -266,6 +270,10 @@ export function judgeRace(
   const perRequest = Math.max(
     ...normals.flatMap(({ repeats }) => repeats.map(({ calls }) => occurrencesOf(experiment, calls))),
   );
-  const isRetried = occurrencesOf(experiment) > experiment.sent.length * perRequest && differences.some(isSurplus);
+  const isRetried =
+    occurrencesOf(experiment) > experiment.sent.length * perRequest &&
+    differences.some(isSurplus) &&
+    !hasLoser &&
+    differences.every(({ type }) => type !== 'missing');
   return { kind: isRetried ? 'repeated-write' : 'race', differences, remarks };
 }

@@ -83,15 +83,16 @@ const usesBroker = ({ calls, setting }: NormalOutcome): boolean =>
       calls.some(({ from, to, isJob }) => to === job.to && (from !== job.from || !isJob)),
   );
 
-/** Calls to a store may have been rolled back, which its changes show. */
-const hasLeftAnything = ({ setting }: NormalOutcome, { changes, calls }: Experiment): boolean =>
-  changes.length > 0 || calls.some((call) => isWrite(call) && !call.isUnserved && !setting.stores.includes(call.to));
-
 /** A job outlives its process only if something was stored, other than a time of last use. */
 const mayHaveStoredJob = (normal: NormalOutcome, { changes }: Experiment): boolean =>
   changes.some(
     (change) => change.op !== 'update' || normal.isQueue(change.store) || normal.compared([change]).length > 0,
   );
+
+/** Calls to a store may have been rolled back, which its changes show. */
+const hasLeftAnything = (normal: NormalOutcome, experiment: Experiment): boolean =>
+  mayHaveStoredJob(normal, experiment) ||
+  experiment.calls.some((call) => isWrite(call) && !call.isUnserved && !normal.setting.stores.includes(call.to));
 
 /** It may repair the outcome. Its table is not compared if the worker's pace varies. */
 const hasQueuedJob = ({ jobTables }: NormalOutcome, { changes }: Experiment): boolean =>
@@ -176,7 +177,10 @@ export function patienceMs(
   if (kind !== null && !hasWaited && mayHaveDeferred(normal, experiment, [...differences, ...remarks])) return longMs;
   if (kind === 'repeated-write') return Math.max(usualMs, SETTLE_MS);
   if (kind !== null) {
-    const hasTraces = [...differences, ...remarks].some(({ type }) => type !== 'missing');
+    // Stopped workers have just had their turn, so only a state can still be waiting for one.
+    const hasTraces = [...differences, ...remarks].some((one) =>
+      experiment.beforeWorkers ? isOtherState(one) : one.type !== 'missing',
+    );
     // A repeat must not confirm a loss that its job has yet to repair.
     if (hasQueuedJob(normal, experiment)) return hasWaited ? Math.max(briefMs, JITTER * slowestRecoveryMs) : longMs;
     if (hasWaited) return briefMs;

@@ -368,6 +368,11 @@ export function killsOf(normal: NormalOutcome, canKill: (service: string) => boo
   const byService = (some: Unit[]): Unit[][] => [...Map.groupBy(some, ({ last }) => last.from).values()];
   const stays = ({ calls }: Unit): boolean =>
     calls.some((call) => normal.effect.some(({ table }) => table === tableOf(call)));
+  // An earlier statement on that table may have matched no row.
+  const isShown = ({ calls }: Unit): boolean =>
+    calls.some(({ command }) =>
+      normal.effect.some(({ op, table }) => `${op} ${table}`.toLowerCase() === command?.toLowerCase()),
+    );
   const isWork = ({ last }: Unit): boolean => !normal.isQueue(last.to);
   const mayRelay = ({ last: { to, isHttp } }: Unit): boolean =>
     (normal.isQueue(to) || (normal.isUnreadable(to) && !isHttp)) &&
@@ -378,7 +383,7 @@ export function killsOf(normal: NormalOutcome, canKill: (service: string) => boo
       .slice(0, own.some(mayRelay) ? RELAYED_PLACES_MAX : 1)
       .flatMap((same) => same.slice(0, 1));
   const chosen = [
-    ...[0, Math.max(0, request.findIndex(stays))].flatMap((step) =>
+    ...[0, ...[stays, isShown].map((is) => Math.max(0, request.findIndex(is)))].flatMap((step) =>
       byService(request.slice(step + 1)).map((own) => own[0]),
     ),
     keyEndOf(normal),

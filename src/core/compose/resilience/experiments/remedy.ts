@@ -3,7 +3,7 @@ import type { Experiment } from '../recording/experiment-events.ts';
 import { sharedRowsOf, tableOf } from './encode.ts';
 import type { Experiments } from './experiments.ts';
 import { goesOnWithoutRead } from './failed-reads.ts';
-import { isOtherState, unservedIn } from './judge.ts';
+import { isOtherState, isSurplus, unservedIn } from './judge.ts';
 import { lastingCallIn } from './lasting-calls.ts';
 import { callKey, isWrite } from './normal-outcome.ts';
 import { endsTransaction, isRace } from './points.ts';
@@ -47,7 +47,7 @@ function missesOnlyDoubt(experiments: Experiments, { write, action }: Experiment
 }
 
 function raceRemedyOf(experiments: Experiments, experiment: Experiment, { requests, differences }: Sighting): string {
-  const { write, action } = experiment;
+  const { write, sent, action } = experiment;
   const normal = experiments.normalOf(write);
   if (action?.type === 'overlap') return action.type;
   if (action?.isAtOnce || normal.setting.keyStores.includes(action?.point.to ?? '')) return 'atomic';
@@ -61,10 +61,15 @@ function raceRemedyOf(experiments: Experiments, experiment: Experiment, { reques
   const setsState = normal.effect.some(
     ({ op, cells }) => op === 'update' && Object.values(cells).some(({ isLabel }) => isLabel),
   );
+  // A counter that has risen with the duplicate is right in itself.
+  const isDuplicate =
+    sent.every((one) => one === experiments.parentOf(write)) &&
+    differences.some(({ op, type }) => op === 'insert' && type === 'extra') &&
+    differences.every((one) => one.op !== 'update' || (isSurplus(one) && (one.seen?.by ?? 0) > 0));
   if (
     deletes ||
     setsState ||
-    differences.some(({ op }) => op === 'update') ||
+    (!isDuplicate && differences.some(({ op }) => op === 'update')) ||
     normal.effect.every(({ op }) => op !== 'insert')
   )
     return canTakeTurns(experiments, experiment) ? 'update' : 'apart';

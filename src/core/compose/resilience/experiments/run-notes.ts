@@ -76,6 +76,13 @@ export const orderedDeliveriesOf = (experiments: Experiments): string[] =>
     }),
   );
 
+/** The databases that have failed none of the statements that they were to fail. */
+export function infallibleStoresOf(experiments: Experiments): string[] {
+  const errors = experiments.all.filter(({ action }) => action?.type === 'error');
+  const byStore = Map.groupBy(errors, ({ action }) => action?.point.to ?? '');
+  return [...byStore].flatMap(([store, own]) => (own.some(({ isInForce }) => isInForce) ? [] : store));
+}
+
 /** The connections to stores on which the writes' calls have no name. */
 export const encryptedEdgesOf = (experiments: Experiments): string[] =>
   distinct(

@@ -43,6 +43,11 @@ export const setupTexts: Record<`resilience.write.setup.${Setup}`, Text> = {
     'Elles modifient des champs différents',
     'Cambian campos distintos',
   ],
+  'resilience.write.setup.sessions': [
+    'They come from two sessions of one user',
+    'Elles viennent de deux sessions d’un même utilisateur',
+    'Vienen de dos sesiones de un mismo usuario',
+  ],
   'resilience.write.setup.sibling': [
     'Orrery has first added a second record of that kind',
     'Orrery a d’abord ajouté un second enregistrement de ce type',

@@ -20,6 +20,7 @@ export const SETUPS = [
   'texts',
   'fields',
   'sibling',
+  'sessions',
 ] as const;
 export type Setup = (typeof SETUPS)[number];
 
@@ -159,6 +160,8 @@ const experiment = plan.extend({
   responses: z.array(z.object({ status: number.nullable(), isAcknowledged: z.boolean(), isUnusual: flag })),
   /** Whether every write was sent, and the action took place. For `hold`, the second write must have made a call meanwhile. */
   isInForce: z.boolean(),
+  /** The second write did not end while the first was held. */
+  isBlocked: flag,
   /** A service has exited by itself, and has been started again. */
   hasCrashed: flag,
   /** After an `error`, its transaction has stayed open and broken the next request. */

@@ -20,7 +20,7 @@ export type BodyShape = {
   isError: boolean;
   /** The paths of the GraphQL errors that accompany a result. */
   errorPaths: Set<string>;
-  /** The top, and whatever is reached from there through lists and through objects with a single field. */
+  /** The top, and whatever is reached from there through lists and through envelopes. */
   parts: Part[];
   /** The body if it is no JSON, such as a page. */
   text: string;
@@ -82,12 +82,18 @@ export function shapeOf(body: string): BodyShape {
   return { ...shape, text: trimmed };
 }
 
-/** Returns the field that the object wraps, if it has only one. */
+/** An envelope has one object, beside numbers such as a status or a sequence number. */
+function contentOf(entries: [string, unknown][]): [string, unknown] | undefined {
+  const [content, ...others] = entries.filter(([name, value]) => typeof value !== 'number' || /id$/i.test(name));
+  return entries.length === 1 ? entries[0] : others.length === 0 && isFields(content?.[1]) ? content : undefined;
+}
+
+/** Returns the field that the object wraps, if any. */
 function addPart({ parts }: BodyShape, object: Fields, level: string, isTop: boolean): [string, unknown] | null {
   const entries = Object.entries(object).filter(([, value]) => !isEmpty(value));
   parts.push({ level, isTop, fields: new Map(entries.map(([key, value]) => [nameOf(key), valueOf(value)])) });
-  const [only, second] = entries;
-  return only === undefined || second !== undefined ? null : [`${level}.${nameOf(only[0])}`, only[1]];
+  const content = contentOf(entries);
+  return content === undefined ? null : [`${level}.${nameOf(content[0])}`, content[1]];
 }
 
 function addWrapped(shape: BodyShape, value: unknown, level: string, depth: number): void {

@@ -72,9 +72,13 @@ function isSameDamage(a: Sighting, b: Sighting): boolean {
   return isSameCause(a, b, isSameWrite) && (isSameWrite || sharesOperation(a, b));
 }
 
-const countersOf = ({ kind, trigger, differences }: Sighting): string[] =>
+const countersOf = ({ kind, trigger, remedy, differences }: Sighting): string[] =>
   differences.flatMap((one) =>
-    kind === 'race' && !trigger && one.op === 'update' && (one.expected ?? one.seen)?.by !== undefined
+    kind === 'race' &&
+    !trigger &&
+    remedy.text !== 'resilience.write.fix.duplicate' &&
+    one.op === 'update' &&
+    (one.expected ?? one.seen)?.by !== undefined
       ? columnOf(one, one.column)
       : [],
   );
@@ -102,12 +106,12 @@ const isSameUnstoredJob = (a: Sighting, b: Sighting): boolean =>
 /** If one of these holds, one change fixes both. */
 const SAME_CAUSE = [isSameDamage, isSameWindow, isSameClient, isSameCounter, failsHalfway, isSameUnstoredJob];
 
-/** The same race from another state has shown these rows of a shared table, beside worse damage. */
+/** A race of the same requests has shown these rows of a shared table, beside worse damage. */
 const isPartOf = (minor: Sighting, whole: Sighting): boolean =>
   minor.kind === 'race' &&
   minor.isShared === true &&
   !whole.isShared &&
-  String([minor.requests, windowOf(minor)]) === String([whole.requests, windowOf(whole)]) &&
+  String([minor.kind, minor.trigger, minor.requests]) === String([whole.kind, whole.trigger, whole.requests]) &&
   whole.differences.some((one) => minor.places.includes(placeOf(one)));
 
 export function writeFindingsOf(rows: readonly WriteRow[] = []): Finding[] {
