@@ -5,6 +5,7 @@ import { text } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
 import { bankRoutes } from './bank.mjs';
 import { clinicRoutes } from './clinic.mjs';
+import { clubRoutes } from './club.mjs';
 import { created, first, isFixed, isUnavailable, onReplica, sql, transaction } from './database.mjs';
 import { dinerRoutes } from './diner.mjs';
 import { forumRoutes } from './forum.mjs';
@@ -65,6 +66,7 @@ const routes = {
   ...forumRoutes,
   ...kioskRoutes,
   ...ledgerRoutes,
+  ...clubRoutes,
   ...wikiRoutes,
   ...officeRoutes,
   ...shelfRoutes,

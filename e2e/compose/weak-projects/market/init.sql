@@ -140,3 +140,8 @@ create table chores (id serial primary key, kind text, page_id int);
 create table wiki_pages (id serial primary key, state text default 'raw');
 create table wiki_links (page_id int primary key);
 create table wiki_visits (id serial primary key, page_id int);
+create table club_fees (id serial primary key, total int);
+insert into club_fees (total) values (0);
+create table club_members (id serial primary key, name text, town text, age int, level int, note text);
+create table club_cards (id serial primary key, name text, colour text, year int, visits int, note text);
+create table club_teams (id serial primary key, slug text unique);

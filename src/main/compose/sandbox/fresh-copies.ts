@@ -11,12 +11,13 @@ import { ProjectRequest } from '../resilience/project-request.ts';
 
 /** Null unless the response is a success like `original`. */
 export type Fetch = (request: ProjectRequest, original: HttpResponse) => Promise<HttpResponse | null>;
+/** Gives a request new cookies and tokens, wherever it has those of the smoke test. */
+export type Renew = (request: ProjectRequest) => ProjectRequest;
 export type Prepared = {
   request: ProjectRequest;
   /** Another write, with the ids and cookies that this copy's steps have received. */
   adapt?(other: Step): ProjectRequest;
-  /** A variant of the write, with the cookies and tokens that this copy's steps have received. */
-  renew?: (variant: ProjectRequest) => ProjectRequest;
+  renew?: Renew;
 };
 export type FreshCopy = {
   /** The state before its first step. */

@@ -33,6 +33,7 @@ import type {
 import { watchSlowLoops } from './background.ts';
 import type { FreshCopy } from './fresh-copies.ts';
 import { HeadStarts } from './head-start.ts';
+import { renewSession } from './logins.ts';
 import type { Context, Tester } from './tester.ts';
 
 /** The recording keeps every changed row of every experiment. */
@@ -85,6 +86,7 @@ export class Learner {
     const { first, mayBeLate } = await this.#firstRepeat(write);
     if (this.#headStarts.needsRepeat(first)) return this.#learn(write, drained);
     if (!this.#isRepeated(first) && (await this.#findFreshCopy(write))) return this.#learn(write, drained);
+    if (!this.#isRepeated(first) && (await this.#logInAgain(write))) return this.#learn(write, drained);
     // A repeat that finds its record gone only reads.
     const mayWrite = (call: ExperimentCall): boolean => call.write !== undefined || rejection(first) !== null;
     const { service } =
@@ -295,6 +297,20 @@ export class Learner {
     return this.#context.bench.writes.learned[write]?.changed ?? [];
   }
 
+  /** Returns whether the write, or a fresh copy of it, works in a new session. It gets only one. */
+  async #logInAgain(write: number): Promise<boolean> {
+    const { bench } = this.#context;
+    if (bench.writes.sessions.some((one) => one.write === write)) return false;
+    return renewSession(bench, write, async () => {
+      this.#untried.delete(write);
+      return (await this.#works(write)) || this.#findFreshCopy(write);
+    });
+  }
+
+  async #works(write: number): Promise<boolean> {
+    return this.#isRepeated(await this.#tester.attempt({ write, sent: [write] }, () => 0));
+  }
+
   /** Returns whether a kind of fresh copy works where the write itself cannot be repeated. */
   async #findFreshCopy(write: number): Promise<boolean> {
     const { writes } = this.#context.bench;
@@ -302,7 +318,7 @@ export class Learner {
     this.#untried.set(write, untried);
     for (let next = untried.next(); !next.done; next = untried.next()) {
       const undo = writes.useFreshCopy(write, next.value);
-      if (this.#isRepeated(await this.#tester.attempt({ write, sent: [write] }, () => 0))) return true;
+      if (await this.#works(write)) return true;
       undo();
     }
     return false;

@@ -110,7 +110,7 @@ function loggedInUsersOf(history: History, login: Noted, repeated: readonly Note
 /** The write after its user has logged in once more. The steps begin without cookies, so that the first session stays valid. */
 export function inNewSession(history: History, { noted }: Step): FreshCopy | null {
   const login = accountOf(history, noted)?.login;
-  if (!login || headerOf(noted.captured, 'cookie') === '') return null;
+  if (!login) return null;
   const [all, entering] = [[...history.keys()], asWrite(login)];
   const steps = stepsOf(all.with(all.indexOf(login), entering), [entering, noted]).map((step) => {
     const headers = step.captured.headers.filter(([name]) => name.toLowerCase() !== 'cookie');

@@ -203,11 +203,12 @@ export class Procedure {
     for (const action of actions) {
       const last = await this.#survives({ write, sent, action });
       if (last === undefined) continue;
-      // An exit also ends a session in memory, without which the retry is refused in any case.
-      const losesSteps = endsProcess(last) && bench.writes.freshCopyOf(write)?.steps.length;
       const [inTurn] = experiments.like({ write, sent: [write, write] });
       const normal = experiments.normalOf(write);
-      if (!losesSteps && (mayLockOut(normal, inTurn, last) || mayRenewKey(normal, last)))
+      if (!mayLockOut(normal, inTurn, last) && !mayRenewKey(normal, last)) continue;
+      if (endsProcess(last)) await this.#tester.settle();
+      // An exit also ends a session in memory, without which the retry is refused in any case.
+      if (!endsProcess(last) || !(bench.writes.losesSessions || bench.writes.freshCopyOf(write)?.steps.length))
         await this.#tester.test({ write, sent: [write, write], action: { ...action, isRetried: true } });
     }
   }

@@ -1,7 +1,7 @@
 /** PHP and others serve one request of a session at a time, which hides every race. The second request then needs a session of its own. */
 import type { Experiment } from '#core/compose/resilience/recording/experiment-events.ts';
-import { restore, untilQuiet } from './bench.ts';
-import { inNewSession } from './other-users.ts';
+import { headerOf } from '#core/compose/workload/learned-requests.ts';
+import { logIn } from './logins.ts';
 import type { Context, Tester } from './tester.ts';
 import { inState, type Pair } from './variants.ts';
 
@@ -47,12 +47,10 @@ export class SessionLocks {
   async #inTwoSessions([write, other]: Pair): Promise<Pair | null> {
     const { bench, experiments } = this.#context;
     const { template } = bench.writes.learned[experiments.parentOf(other)] ?? {};
-    const login = template && inNewSession(template.history, template);
-    if (!login || [write, other].some((one) => bench.writes.freshCopyOf(one)?.steps.length)) return null;
-    await restore(bench, bench.writes.stateOf(write));
-    const { renew } = (await bench.writes.prepare(login)) ?? {};
+    const hasCookie = template && headerOf(template.captured, 'cookie') !== '';
+    if (!hasCookie || [write, other].some((one) => bench.writes.freshCopyOf(one)?.steps.length)) return null;
+    const renew = await logIn(bench, experiments.parentOf(other), bench.writes.stateOf(write));
     if (!renew) return null;
-    await untilQuiet(bench, 0);
     const [isLast, lowered] = [experiments.isLast(write), experiments.loweredFor(write)];
     const moved = inState(this.#context, write, await bench.stores.save(), {
       setup: experiments.setupOf(write) ?? experiments.setupOf(other) ?? 'sessions',

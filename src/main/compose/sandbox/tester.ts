@@ -27,6 +27,7 @@ import type { Experiment, ExperimentPlan } from '#core/compose/resilience/record
 import type { Bench } from './bench.ts';
 import { runExperiment } from './lab.ts';
 import { endLeftTransaction } from './left-transactions.ts';
+import { withLogins } from './logins.ts';
 import { worksAgain, type Repeat } from './recovery.ts';
 import { FormFailures } from './form-failures.ts';
 import { StoppedWorkers } from './stopped-workers.ts';
@@ -193,14 +194,27 @@ export class Tester {
       await this.settle();
       attempt = await this.attempt(plan, patience, waitsMs);
     }
+    if (await this.#renewsExpiredSession(attempt)) attempt = await this.attempt(plan, patience, waitsMs);
     if ((isInterruption(plan) || isRace(plan)) && experiments.causesOf(attempt).length > 0) {
       // The plain repeat that has found the connection closed has also replaced the form's message.
       if (this.#closing.has(planKey(plan))) await this.attempt(plan, () => 0, waitsMs);
       attempt = await this.#forms.correct(plan, attempt);
     }
-    const experiment = this.keep(attempt);
+    // A second delivery that has lost its session says nothing about the first.
+    const isLoggedOut =
+      bench.writes.losesSessions && endsProcess(attempt) && attempt.responses[1]?.isAcknowledged === false;
+    const experiment = this.keep(isLoggedOut ? { ...attempt, isInForce: false } : attempt);
     if (bench.services.exits.length > exits) await this.#recover(experiments.parentOf(plan.write));
     return experiment;
+  }
+
+  /** A token that expires during the run must not be taken for a refusal. */
+  async #renewsExpiredSession({ sent, responses, ...plan }: Experiment): Promise<boolean> {
+    const { experiments, bench } = this.#context;
+    const refused = isInterruption(plan) ? [] : sent.filter((_, index) => responses[index]?.status === 401);
+    const known = bench.writes.sessions.length;
+    for (const write of experiments.writesIn({ ...plan, sent: refused })) await this.#recover(write);
+    return bench.writes.sessions.length > known;
   }
 
   /** Like `refer`, unless that outcome is known. */
@@ -369,11 +383,13 @@ export class Tester {
       if (!isNormal) await delay(RETRY_MS, undefined, { signal: bench.signal });
       return { status, isNormal };
     };
-    if (await worksAgain(repeat, bench.services.hasRestarted)) return;
+    const worksAfter = (hasRestarted: boolean) =>
+      worksAgain(withLogins(bench, write, repeat, hasRestarted), hasRestarted);
+    if (await worksAfter(bench.services.hasRestarted)) return;
     for (const service of new Set(normal.calls.filter(isWrite).map(({ from }) => from))) {
       for (const node of bench.services.nodesOf(service)) await bench.services.kill(node);
       record({ type: 'note', atMs: Date.now(), note: message('resilience.write.restarted', { service }) });
     }
-    if (!(await worksAgain(repeat, true))) throw new Error('the write no longer works without a fault');
+    if (!(await worksAfter(true))) throw new Error('the write no longer works without a fault');
   }
 }

@@ -11,7 +11,7 @@ import type { Captured } from '#core/compose/workload/learned-requests.ts';
 import { pageOf, pageRequestOf } from '#core/compose/workload/redirect-page.ts';
 import { ProjectRequest } from '../resilience/project-request.ts';
 import type { ResilienceOptions } from '../resilience/run-resilience.ts';
-import type { FreshCopy, Prepared } from './fresh-copies.ts';
+import type { FreshCopy, Prepared, Renew } from './fresh-copies.ts';
 import type { LearnedWrite } from './learned-writes.ts';
 
 /** How often a throttled request is sent again, and how far apart. */
@@ -38,7 +38,7 @@ type Entry = {
   /** The store whose changes only its reads show. */
   hiddenStore?: string | undefined;
   /** In the experiments that start from it, this moves every request but its own first one to another session. */
-  renew?: Prepared['renew'];
+  renew?: Renew;
   /** The connections of the workers that are kept behind it. */
   overtakers?: readonly ServiceEdge[] | undefined;
 };
@@ -50,6 +50,10 @@ export class Writes {
   readonly learned: readonly LearnedWrite[];
   /** The POSTs of the smoke test that only read. */
   queries: ReadonlySet<Captured> = new Set();
+  /** The sessions that replace those of the smoke test, oldest first, each with the learned write whose tokens it has. */
+  readonly sessions: { write: number; renew: Renew }[] = [];
+  /** Whether a restart has logged a user out. */
+  losesSessions = false;
   readonly #options: Pick<ResilienceOptions, 'client' | 'signal' | 'expected'>;
   readonly #entries: Entry[];
   /** Files and memory outlast a run, so a retest must not use the same marks. */
@@ -127,7 +131,7 @@ export class Writes {
     return this.#entries.push({ parent: write, request: undefined, successes: [], ...this.#entries[write], state }) - 1;
   }
 
-  useSecondSession(write: number, renew: Prepared['renew']): void {
+  useSecondSession(write: number, renew: Renew): void {
     Object.assign(this.#entries[write] ?? {}, { renew });
   }
 
@@ -174,7 +178,9 @@ export class Writes {
     { request, isRetry = false }: { request?: ProjectRequest; isRetry?: boolean } = {},
   ): Promise<{ response: Experiment['responses'][number]; headers: HttpResponse['headers'] }> {
     const isFirst = write === this.#start && this.#sent.every((one) => one.write !== write);
-    const renew = request || isFirst ? undefined : this.#entries[this.#start]?.renew;
+    const second = request || isFirst ? undefined : this.#entries[this.#start]?.renew;
+    const renew =
+      second ?? this.sessions.findLast((one) => one.write === (this.#entries[write]?.parent ?? write))?.renew;
     const chosen = Promise.resolve(request ?? this.#requestOf(write)).then((one) => (one && renew ? renew(one) : one));
     const exchange = { write };
     this.#sent.push(exchange);
@@ -257,10 +263,11 @@ export class Writes {
   /** Null if no response arrives. */
   async fetch(request: ProjectRequest, attempts = THROTTLED_ATTEMPTS): Promise<HttpResponse | null> {
     const { client, signal } = this.#options;
+    const { spec } = this.sessions.reduceRight((one, { renew }) => renew(one), request);
     for (let attempt = 1; ; attempt += 1) {
       const { nodes } = await client.call('cluster.picture', undefined);
       const timed = AbortSignal.any([signal, AbortSignal.timeout(RESPONSE_TIMEOUT_MS)]);
-      const response = await request.fetch(request.spec, nodes, { signal: timed }).catch(() => null);
+      const response = await request.fetch(spec, nodes, { signal: timed }).catch(() => null);
       signal.throwIfAborted();
       if (response?.status !== 429 || attempt >= attempts) return response;
       await delay(THROTTLED_MS, undefined, { signal });

@@ -100,6 +100,11 @@ export function remedyOf(experiments: Experiments, experiment: Experiment, sight
   if (lasting && normal.compared(experiment.changes).every(({ store }) => normal.isQueue(store)))
     return lasting === 'created' ? 'pending' : lasting;
   if (kind === 'partial-write' && missesOnlyDoubt(experiments, experiment)) return 'doubt';
+  const writers = normal.calls.filter(
+    (call) => isWrite(call) && !call.isJob && normal.effect.some(({ table }) => table === tableOf(call)),
+  );
+  // Two services share no transaction, even in one database.
+  if (new Set(writers.map(({ from }) => from)).size > 1) return 'outbox';
   const isElsewhere = new Set([...differences, ...normal.effect].map(({ store }) => store)).size > 1;
   return isElsewhere && !differences.every(({ store }) => store === action?.point.to && !normal.isUnreadable(store))
     ? 'outbox'

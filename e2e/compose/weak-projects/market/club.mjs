@@ -1,0 +1,53 @@
+// Sessions in memory, each of which serves one request at a time, as in PHP. ./README.md lists the defects with the correct twins.
+import { randomInt, randomUUID } from 'node:crypto';
+import { first, isFixed, lock, sql, transaction } from './database.mjs';
+
+const sessions = new Map();
+
+const inSession =
+  (route) =>
+  (body, _, { cookie }) => {
+    const session = sessions.get(cookie);
+    if (!session) return [401];
+    const response = session.turn.then(() => route(body, session));
+    session.turn = response.catch(() => undefined);
+    return response;
+  };
+const form = (route) => inSession((body, { csrf }) => (body.csrf === csrf ? route(body) : [403]));
+
+/** Lists the columns in any order, as a Perl client does. */
+function insert(run, table, row) {
+  const names = Object.keys(row).toSorted(() => Math.random() - 0.5);
+  const values = names.map((_, index) => `$${index + 1}`);
+  return run(`insert into ${table} (${names.join()}) values (${values.join()})`, ...names.map((name) => row[name]));
+}
+
+async function enrol(run) {
+  await insert(run, 'club_members', { name: 'Ann', town: 'Ely', age: 31, level: 2, note: null });
+  await insert(run, 'club_cards', { name: 'Ann', colour: 'red', year: 2027, visits: 0, note: null });
+  return [201];
+}
+
+export const clubRoutes = {
+  'POST /club/login'() {
+    const cookie = `sid=${randomUUID()}`;
+    sessions.set(cookie, { csrf: randomUUID(), turn: Promise.resolve() });
+    return [200, {}, { 'set-cookie': cookie }];
+  },
+  'POST /club/logout': (_, __, { cookie }) => [sessions.delete(cookie) ? 200 : 401],
+  'GET /club/form': inSession((_, { csrf }) => [200, { csrf }]),
+  'POST /club/fees': form(() =>
+    transaction(async (run) => {
+      const { total } = await first(run(`select total from club_fees ${lock}`));
+      await run('update club_fees set total = $1', total + 5);
+      return [200];
+    }),
+  ),
+  'POST /club/members': form(() => (isFixed ? transaction(enrol) : enrol(sql))),
+  // Correct in both: a name that is taken gets a random number.
+  'POST /club/teams': form(async () => {
+    const add = (slug) => sql('insert into club_teams (slug) values ($1) on conflict do nothing', slug);
+    if ((await add('reds')).rowCount === 0) await add(`reds-${randomInt(10, 40)}`);
+    return [201];
+  }),
+};

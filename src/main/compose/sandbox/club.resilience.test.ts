@@ -1,0 +1,19 @@
+/** Sessions that a logout or a restart ends, and that serve one request at a time. */
+import { expect, test, vi } from 'vitest';
+import { RUN_LIMIT_MS } from '../resilience/weak-project.testing.ts';
+import { checksIn, openMarket } from './market.testing.ts';
+
+test('finds each defect, and clears its fix', { tags: ['slow', 'postgres'], timeout: RUN_LIMIT_MS }, async () => {
+  const club = openMarket('club-smoke.mjs');
+  const run = () => club.test('--faults', 'cut,twice,kill');
+  const report = await run();
+  expect(checksIn(report, 'weak')).toEqual([
+    'POST /club/fees twice',
+    'POST /club/members cut',
+    'POST /club/members kill',
+  ]);
+  expect(checksIn(report, 'fine')).toContain('POST /club/teams twice');
+  vi.stubEnv('FIXED', '1');
+  const retest = await run();
+  expect([checksIn(retest, 'weak'), checksIn(retest, 'unclear'), retest.fixed.length]).toEqual([[], [], 2]);
+});
