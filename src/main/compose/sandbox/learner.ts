@@ -85,8 +85,7 @@ export class Learner {
     const { experiments, bench } = this.#context;
     const { first, mayBeLate } = await this.#firstRepeat(write);
     if (this.#headStarts.needsRepeat(first)) return this.#learn(write, drained);
-    if (!this.#isRepeated(first) && (await this.#findFreshCopy(write))) return this.#learn(write, drained);
-    if (!this.#isRepeated(first) && (await this.#logInAgain(write))) return this.#learn(write, drained);
+    if (!this.#isRepeated(first) && (await this.#findWay(write))) return this.#learn(write, drained);
     // A repeat that finds its record gone only reads.
     const mayWrite = (call: ExperimentCall): boolean => call.write !== undefined || rejection(first) !== null;
     const { service } =
@@ -104,7 +103,7 @@ export class Learner {
     }
     if (drained && this.#addTimers(drained, idle)) return this.#learn(write, drained);
     const second = await this.#repeat(first, idle, mayBeLate);
-    if (!this.#isRepeated(second) && (await this.#findFreshCopy(write))) return this.#learn(write, drained);
+    if (!this.#isRepeated(second) && (await this.#findWay(write))) return this.#learn(write, drained);
     if (await this.#tester.workers.find()) return this.learn(write);
     if (this.#areUneven(first, second)) return this.#learn(write, drained);
     const normal = new NormalOutcome(experiments.setting, [first, second], [idle]);
@@ -297,9 +296,10 @@ export class Learner {
     return this.#context.bench.writes.learned[write]?.changed ?? [];
   }
 
-  /** Returns whether the write, or a fresh copy of it, works in a new session. It gets only one. */
-  async #logInAgain(write: number): Promise<boolean> {
+  /** Returns whether a write that cannot be repeated works as a fresh copy, or in a new session. It gets only one of those. */
+  async #findWay(write: number): Promise<boolean> {
     const { bench } = this.#context;
+    if (await this.#findFreshCopy(write)) return true;
     if (bench.writes.sessions.some((one) => one.write === write)) return false;
     return renewSession(bench, write, async () => {
       this.#untried.delete(write);

@@ -1,6 +1,6 @@
 /** How long an experiment waits for further changes, counted from its last response. Pure. */
 import type { Change, Experiment, ExperimentCall } from '../recording/experiment-events.ts';
-import type { Difference } from './differences.ts';
+import { STAMP, type Difference } from './differences.ts';
 import { placeOf, tableOf } from './encode.ts';
 import { isOtherState, unservedIn, type Judgement } from './judge.ts';
 import { holdsTime } from './left-locks.ts';
@@ -117,6 +117,13 @@ function mayHaveDeferred(normal: NormalOutcome, { responses, calls }: Experiment
   );
 }
 
+/** Stopped workers have just had their turn, so only a state can still wait for them. No job stores the row of a request that has failed. */
+function mayBePending({ beforeWorkers, responses }: Experiment, one: Difference): boolean {
+  const isDangling =
+    !responses[0]?.isAcknowledged && one.column !== undefined && (one.expected?.masked ?? STAMP) !== STAMP;
+  return beforeWorkers ? isOtherState(one) : one.type !== 'missing' && !isDangling;
+}
+
 export const endsProcess = ({ action, hasCrashed }: Experiment): boolean => hasCrashed ?? action?.type === 'kill';
 
 /** Equal for two experiments that have left their work in the same places and states, so that it will go on alike. */
@@ -177,10 +184,7 @@ export function patienceMs(
   if (kind !== null && !hasWaited && mayHaveDeferred(normal, experiment, [...differences, ...remarks])) return longMs;
   if (kind === 'repeated-write') return Math.max(usualMs, SETTLE_MS);
   if (kind !== null) {
-    // Stopped workers have just had their turn, so only a state can still be waiting for one.
-    const hasTraces = [...differences, ...remarks].some((one) =>
-      experiment.beforeWorkers ? isOtherState(one) : one.type !== 'missing',
-    );
+    const hasTraces = [...differences, ...remarks].some((one) => mayBePending(experiment, one));
     // A repeat must not confirm a loss that its job has yet to repair.
     if (hasQueuedJob(normal, experiment)) return hasWaited ? Math.max(briefMs, JITTER * slowestRecoveryMs) : longMs;
     if (hasWaited) return briefMs;

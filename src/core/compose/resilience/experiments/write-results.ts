@@ -2,10 +2,10 @@
 import { edgeText, serviceSubject } from '../edge.ts';
 import { logLineOf, type Logged } from '../logs/log-index.ts';
 import { formatRoundedMs, message, type ResilienceMessage } from '../message.ts';
-import type { Experiment, ExperimentPlan, Point, WriteFault } from '../recording/experiment-events.ts';
+import type { Change, Experiment, ExperimentPlan, Point, WriteFault } from '../recording/experiment-events.ts';
 import { conditionsOf, coverageOf, requestsOf } from './conditions.ts';
 import { columnOf, type Difference } from './differences.ts';
-import { placeOf } from './encode.ts';
+import { placeOf, tableOf } from './encode.ts';
 import { planKey, type Experiments, type Recorded } from './experiments.ts';
 import { isSurplus, scopeOf } from './judge.ts';
 import { isWrite, type NormalOutcome } from './normal-outcome.ts';
@@ -228,6 +228,14 @@ function keptIn(normal: NormalOutcome, { changes }: Experiment, wrong: readonly 
   ];
 }
 
+function leftoverIn(normal: NormalOutcome, { changes, calls }: Experiment): string | undefined {
+  const left = normal.compared(changes).filter((row) => changesOf(normal).includes(placeOf(row)));
+  const cut = calls.findIndex(({ isUnserved }) => isUnserved);
+  const isLate = ({ table }: Change): boolean =>
+    calls.findIndex((call) => isWrite(call) && tableOf(call) === table) > cut;
+  return cut >= 0 && left.length > 0 && left.every(isLate) ? [...scopeOf(left)].toSorted().join(', ') : undefined;
+}
+
 function weaknessOf(experiments: Experiments, experiment: Recorded, cause: Cause, runMs: number): WriteWeakness {
   const { write, action, responses, waitedMs, startMs } = experiment;
   const normal = experiments.normalOf(write);
@@ -264,6 +272,7 @@ function weaknessOf(experiments: Experiments, experiment: Recorded, cause: Cause
       : loser
         ? 'transaction'
         : remedyOf(experiments, experiment, { ...cause, requests, differences });
+  const leftover = cause.kind === 'partial-write' ? leftoverIn(normal, experiment) : undefined;
   const first = normal.calls.find(isWrite);
   const { from, to, port } = action?.point ?? first ?? serviceSubject('');
   const services = distinct([from, ...experiment.calls.map((call) => call.from)]);
@@ -281,6 +290,7 @@ function weaknessOf(experiments: Experiments, experiment: Recorded, cause: Cause
     ...cause,
     ...conditionsOf(experiments, experiment),
     ...(loser && { loser }),
+    ...(leftover && { leftover }),
     ...(cause.kind === 'false-success' &&
       responses[0]?.isAcknowledged &&
       responses[0].isUnusual && { isUnusual: true }),

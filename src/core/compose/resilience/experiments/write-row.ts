@@ -53,6 +53,8 @@ export type WriteWeakness = Cause &
   Conditions & {
     /** The request that lost a race, failed, and kept some of its changes all the same. */
     loser?: string;
+    /** The tables and columns that a failed request has left, if it wrote all of them only after its failure. */
+    leftover?: string;
     /** Set if a response that counts as a success differed from the normal ones. */
     isUnusual?: true;
     said: ResilienceMessage;

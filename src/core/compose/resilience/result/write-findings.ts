@@ -103,8 +103,24 @@ const isSameUnstoredJob = (a: Sighting, b: Sighting): boolean =>
   ) &&
   String([a.requests, a.places]) === String([b.requests, b.places]);
 
+/** A hook that also runs after a rollback does so for every write. */
+const isSameLeftover = (a: Sighting, b: Sighting): boolean => a.leftover !== undefined && a.leftover === b.leftover;
+
+/** The code that appends to such a table may end before the response of one write, and after that of another. */
+const isSameSharedTable = (a: Sighting, b: Sighting): boolean =>
+  a.isShared === true && isSameCause({ ...a, isInJob: true }, { ...b, isInJob: true }, false);
+
 /** If one of these holds, one change fixes both. */
-const SAME_CAUSE = [isSameDamage, isSameWindow, isSameClient, isSameCounter, failsHalfway, isSameUnstoredJob];
+const SAME_CAUSE = [
+  isSameDamage,
+  isSameWindow,
+  isSameClient,
+  isSameCounter,
+  failsHalfway,
+  isSameUnstoredJob,
+  isSameLeftover,
+  isSameSharedTable,
+];
 
 /** A race of the same requests has shown these rows of a shared table, beside worse damage. */
 const isPartOf = (minor: Sighting, whole: Sighting): boolean =>
