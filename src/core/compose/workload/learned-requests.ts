@@ -91,9 +91,13 @@ export const mayBeginSession = ({ response }: Captured): boolean =>
   credentialsIn(response.headers).length > 0 ||
   valuesIn(response).some(({ path, value }) => path[0] === 'body' && TOKEN.test(value));
 
+/** A page with several forms names the action in a field, as in `action=login`. */
+const namesLogin = (exchange: Captured): boolean =>
+  namesOf(exchange).some(isLoginPath) || fieldsIn(exchange).some(({ value }) => /^(?:log|sign)[-_+]?in$/i.test(value));
+
 /** Whether it has succeeded, and only its password makes it look like a login. */
 export const mayBeLoginByPassword = (exchange: Captured): boolean =>
-  kindOf(exchange) === 'login' && !hasFailed(exchange) && !namesOf(exchange).some(isLoginPath);
+  kindOf(exchange) === 'login' && !hasFailed(exchange) && !namesLogin(exchange);
 
 /**
  * Whether it only resembles a login: it redeems a token, resets a password, or is confirmed by one. A login exchanges a password
@@ -102,7 +106,7 @@ export const mayBeLoginByPassword = (exchange: Captured): boolean =>
 export function isCredentialWrite(exchange: Captured): boolean {
   if (kindOf(exchange) !== 'login' || hasFailed(exchange)) return false;
   if (passwordsIn(exchange).length === 0) return true;
-  if (namesOf(exchange).some(isLoginPath)) return false;
+  if (namesLogin(exchange)) return false;
   return changesPassword(exchange) || methodOf(exchange) !== 'POST' || !mayBeginSession(exchange);
 }
 

@@ -43,6 +43,8 @@ const POLL_MS = 15;
 const QUIET_MS = 60;
 /** A slow write, or a busy application, holds back the next write for at most this long. */
 const [RESPONSE_MS, SETTLE_MS] = [10_000, 1_000];
+/** A capture that has not arrived after this long is not expected. */
+const CAPTURE_MS = 3_000;
 /** Bounds the memory. */
 const [READS_MAX, CALLS_MAX] = [500, 100_000];
 
@@ -104,9 +106,11 @@ export class Journey {
   add(captured: Captured): void {
     const { method, node, callerPort, target } = captured;
     if (method === 'GET') {
-      const step = { name: '', state: this.#state, captured, appended: [], changed: [] };
+      // Captures arrive in order, but may do so after the next write has been let in.
+      const known = this.steps.findLastIndex((one) => one.captured || Date.now() - (one.sentMs ?? 0) > CAPTURE_MS) + 1;
+      const step = { name: '', state: this.steps[known]?.state ?? this.#state, captured, appended: [], changed: [] };
       if (this.reads.size < READS_MAX && kindOf(captured) !== 'static')
-        this.reads.set(`${this.steps.length} ${node} ${target}`, step);
+        this.reads.set(`${known} ${node} ${target}`, step);
     } else if (method !== 'HEAD' && method !== 'OPTIONS') {
       const step = this.#awaited.get(`${node} ${callerPort}`)?.shift();
       if (step !== undefined) step.captured = captured;

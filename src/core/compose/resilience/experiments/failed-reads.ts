@@ -9,6 +9,8 @@ import { at, endsTransaction, meetsJob, occurrencesOf, opensTransaction } from '
 
 /** A request may make dozens of reads, and each cut is an experiment. */
 const READS_MAX = 3;
+/** A query without a table, with which a pool tests its connection. */
+const PING = 'SELECT';
 
 /** A cut inside a transaction also fails its next write, which has a cut of its own. */
 function outsideTransactions(calls: readonly UsualCall[]): UsualCall[] {
@@ -71,7 +73,8 @@ export function checkCutOf(normal: NormalOutcome, inTurn: Experiment | undefined
   const { stores, keyStores } = normal.setting;
   if (inTurn?.responses[1]?.isAcknowledged !== false || normal.effect.some(({ op }) => op === 'delete')) return null;
   const read = inTurn.calls.findLast(
-    ({ role, isJob, to }) => role === 'read' && !isJob && stores.includes(to) && !keyStores.includes(to),
+    ({ role, isJob, to, command }) =>
+      role === 'read' && command !== PING && !isJob && stores.includes(to) && !keyStores.includes(to),
   );
   const [usual = [], seen = []] = [normal.calls, inTurn.calls].map((calls) =>
     calls.filter((call) => read && callKey(call) === callKey(read)),

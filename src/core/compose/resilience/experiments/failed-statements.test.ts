@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { retestedWrites, withRetests } from '../result/write-retest.ts';
 import { at, call, inserted, Notes } from './experiments.testing.ts';
 import { errorsOf } from './points.ts';
-import { optionalStepsOf } from './run-notes.ts';
+import { infallibleStoresOf, optionalStepsOf } from './run-notes.ts';
 import { writeRowsOf } from './write-results.ts';
 
 const FAILED = call('INSERT items', { isUnserved: true });
@@ -42,4 +42,10 @@ test.each([true, false])('a retest shows the fix only if the statement has faile
   const retested = withRetests(writeRowsOf(before.experiments, 0), writeRowsOf(after.experiments, 0));
   const { fixed, unconfirmed } = retestedWrites(retested);
   expect([fixed.length, unconfirmed.length]).toEqual(isInForce ? [1, 0] : [0, 1]);
+});
+
+test.each([true, false])('a database is named unless it has failed a statement: %s', (isInForce) => {
+  const notes = learned();
+  notes.run(plan, { rows: [], statuses: [500], isInForce });
+  expect(infallibleStoresOf(notes.experiments)).toEqual(isInForce ? [] : ['db']);
 });

@@ -5,7 +5,7 @@ import { placeOf, tableOf } from './encode.ts';
 import { isOtherState, unservedIn, type Judgement } from './judge.ts';
 import { holdsTime } from './left-locks.ts';
 import { callKey, isWrite, type NormalOutcome } from './normal-outcome.ts';
-import { comparesReads, hasJobs, isFaulted, isRace, meetsJob, occurrencesOf } from './points.ts';
+import { comparesReads, hasJobs, isFaulted, isInsert, isRace, meetsJob, occurrencesOf } from './points.ts';
 
 export const RESPONSE_TIMEOUT_MS = 30_000;
 /** Most workers poll at least this often. */
@@ -158,7 +158,7 @@ export function backoffMs(
   // A sweep may have come early by chance, so a row that the recovery has taken away is awaited.
   const isWaiting = (row: Change): boolean =>
     row.op === 'insert' &&
-    recovered.calls.some((call) => call.isJob && isWrite(call) && tableOf(call) === row.table) &&
+    recovered.calls.some((call) => call.isJob && isWrite(call) && !isInsert(call) && tableOf(call) === row.table) &&
     [...normal.effect, ...recovered.changes].every((other) => placeOf(other) !== placeOf(row));
   return experiment.changes.some(isWaiting) ? longMs : Math.min(longMs, JITTER * recovered.lateMs);
 }

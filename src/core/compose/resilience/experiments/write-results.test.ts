@@ -72,3 +72,58 @@ test('the proof begins with a missing row, and not with the reference to it', ()
   const [weakness] = writeRowsOf(notes.experiments, 0)[0]?.cells[0]?.weaknesses ?? [];
   expect(weakness?.differences.map(({ table }) => table)).toEqual(['versions', 'pages']);
 });
+
+test.each([
+  ['after', 1],
+  ['before', 2],
+])('two failed writes that leave a row which they wrote %s their failure have %d findings', (when, count) => {
+  const notes = new Notes(['POST /orders', 'POST /items'].map((request) => ({ request, appended: [] })));
+  for (const [write, row] of [order, item].entries()) {
+    const [own, audit] = [call(`INSERT ${row.table}`, { isUnserved: true }), inserted('audits', { id: 1 })];
+    const calls = when === 'after' ? [own, call('INSERT audits')] : [call('INSERT audits'), own];
+    notes.learn(write, { rows: [row, audit] });
+    for (const _ of [1, 2])
+      notes.run({ write, sent: [write], action: at('cut-before', own) }, { rows: [audit], calls, statuses: [500] });
+    notes.run({ write, sent: [write] }, { rows: [row, audit] });
+  }
+  expect(writeFindingsOf(writeRowsOf(notes.experiments, 0))).toHaveLength(count);
+});
+
+test.each([
+  ['a', 'none'],
+  ['b', 'unclear'],
+])('the check of a statement that is spelled a, and then %s, is %s', (second, state) => {
+  const seen = (name: string) => ({ rows: [order], calls: [call('INSERT orders', { name, write: 'once' })] });
+  const notes = new Notes([{ request: 'POST /orders', appended: [] }]).learn(0, seen('a'), seen(second));
+  complete(notes);
+  expect(writeRowsOf(notes.experiments, 0)[0]?.cells[0]?.state).toBe(state);
+});
+
+test.each([
+  ['api', 'transaction'],
+  ['core', 'outbox'],
+])('the advice if %s makes the first of two steps in one database: %s', (from, remedy) => {
+  const normal = { ...whole, calls: [call('INSERT orders', { from }), call('INSERT items')] };
+  const notes = new Notes([{ request: 'POST /orders', appended: [] }]).learn(0, normal);
+  cut(notes, [order]);
+  expect(writeRowsOf(notes.experiments, 0)[0]?.cells[0]?.weaknesses[0]?.remedy.text).toBe(
+    `resilience.write.fix.${remedy}`,
+  );
+});
+
+test.each([
+  [1, 'duplicate'],
+  [-1, 'update'],
+])('the advice for a duplicate row that moves a number by %d: %s', (step, remedy) => {
+  const moved = (times: number) => updated('counts', { id: 1, total: 50 }, { total: 50 + times * step });
+  const [once, twice] = [{ rows: [order, moved(1)] }, { write: 0, sent: [0, 0] }];
+  const notes = new Notes([{ request: 'POST /orders', appended: [] }]).learn(0, once);
+  notes.run(twice, { ...once, statuses: [200, 409] });
+  for (const _ of [1, 2])
+    notes.run(
+      { ...twice, action: at('hold', call('INSERT orders')) },
+      { rows: [order, inserted('orders', { id: 2 }), moved(2)] },
+    );
+  notes.run({ write: 0, sent: [0] }, once);
+  expect(writeFindingsOf(writeRowsOf(notes.experiments, 0))[0]?.fix[0]?.text).toBe(`resilience.write.fix.${remedy}`);
+});
