@@ -68,9 +68,20 @@ export function acknowledgementIn(protocol: TapProtocol, { bytes, payloadStart, 
   return isAck === true ? { name: 'ack', role: 'write' } : null;
 }
 
-/** Without values or order, because a client that keeps its columns in a hash table lists them differently each time. */
-const wordsOf = (statement: string): string =>
-  [...new Set(statement.split(/(?:[\s,()=?]|\$\d+|\bNULL\b)+/))].sort().join(' ');
+/**
+ * Its words and assignments, without their order or a list of values. A client that keeps its columns in a hash table lists them
+ * differently each time.
+ */
+function wordsOf(statement: string): string {
+  const words = statement
+    .replaceAll(/\$\d+/g, '?')
+    .replaceAll(/ ?([=+-]) ?/g, '$1')
+    .split(/[\s,()]+/);
+  return [...new Set(words)]
+    .filter((word) => !['', '?', 'NULL'].includes(word))
+    .sort()
+    .join(' ');
+}
 
 /** The positions of one connection's calls. */
 export class CallPositions {

@@ -16,7 +16,8 @@ test('keeps the page that preceded each write, and no static file', async () => 
   read('/form', 'first token');
   read('/form', 'second token');
   read('/logo.png', 'image');
-  await gates.decide({ isEntry: true, call: { role: 'write' }, ended: Promise.resolve() } as unknown as SeenCall);
+  await gates.decide({ isEntry: true, call: { role: 'write' }, callee: 'app', callerPort: 1 } as SeenCall);
+  journey.add({ method: 'POST', node: 'app', callerPort: 1 } as never);
   read('/form', 'third token');
   await journey.end();
   expect([...journey.reads.values()].map(({ captured }) => captured?.response.body)).toEqual([
@@ -60,9 +61,9 @@ test('logs a job that writes after the end of the smoke test', async () => {
 test('a form keeps its place and state if its capture arrives after its write', async () => {
   let state = 0;
   const stores = { changes: async () => [], save: async () => (state += 1) };
-  const gates = { quietMs: Infinity, catalog: new Catalog(), decide: (_: unknown): unknown => 'pass' };
-  const journey = new Journey(stores as never, gates as never, state, () => undefined);
-  await gates.decide({ isEntry: true, call: { role: 'write' }, callee: 'app', callerPort: 1 });
+  const gates = { quietMs: Infinity, catalog: new Catalog() } as Gates;
+  const journey = new Journey(stores as never, gates, state, () => undefined);
+  await gates.decide({ isEntry: true, call: { role: 'write' }, callee: 'app', callerPort: 1 } as SeenCall);
   await journey.end();
   const exchange = { node: 'app', callerPort: 1, target: '/', status: 200, contentType: '', headers: [], body: '' };
   for (const method of ['GET', 'POST', 'GET']) journey.add({ ...exchange, method, response: {} } as never);

@@ -67,6 +67,8 @@ test.each([
   ['POST /auth/refresh', '{"token":"a"}', '{"token":"0123456789abcdef"}', 1],
   ['POST /index.php', '{"password":"x"}', '{"token":"0123456789abcdef"}', 0],
   ['POST /login', '{"password":"x"}', '{}', 0],
+  ['POST /index.php', '{"action":"login","password":"x"}', '{}', 0],
+  ['POST /Login.html', '{"pass":"x"}', '{}', 0],
 ])('%s with %s, which responds with %s, has %d rows', (line, body, response, count) => {
   const one = step(line, ['users'], [], body);
   Object.assign(one.captured?.response ?? {}, { body: response });

@@ -33,12 +33,7 @@ export async function renewSession(bench: Bench, write: number, works: () => Pro
 }
 
 /** Wraps a plain repeat, so that one which is refused is tried in a new session. */
-export function withLogins(
-  bench: Bench,
-  write: number,
-  repeat: () => Promise<Repeat>,
-  hasRestarted: boolean,
-): () => Promise<Repeat> {
+export function withLogins(bench: Bench, write: number, repeat: () => Promise<Repeat>): () => Promise<Repeat> {
   const { writes } = bench;
   let logins = 0;
   return async () => {
@@ -48,10 +43,7 @@ export function withLogins(
     if (!(await renewSession(bench, write, async () => (await repeat()).isNormal))) return { status, isNormal };
     // The service may only have become ready meanwhile.
     const renewed = writes.sessions.splice(-1);
-    if (!(await repeat()).isNormal) {
-      writes.sessions.push(...renewed);
-      writes.losesSessions ||= hasRestarted;
-    }
+    if (!(await repeat()).isNormal) writes.sessions.push(...renewed);
     return { status, isNormal: true };
   };
 }

@@ -85,6 +85,8 @@ export class Procedure {
     await replicas.stopSurplus();
     if (experiments.setting.faults.includes('pair')) await this.#checkPairs();
     for (const names of unpreparedPairsOf(experiments)) this.#note(message('resilience.write.unprepared', names));
+    const locked = listOf([...this.#races.sessions.hidden]);
+    if (locked) this.#note(message('resilience.write.one-session', { names: locked }));
     const request = failingInRaces(experiments).join(', ');
     if (request) this.#note(message('resilience.write.failing', { request }));
     const ordered = orderedDeliveriesOf(experiments).join(', ');
@@ -201,6 +203,7 @@ export class Procedure {
     const sent = this.#context.experiments.hasIdentity(write) ? [write, write] : [write];
     const { experiments, bench } = this.#context;
     for (const action of actions) {
+      const sessions = bench.writes.sessions.length;
       const last = await this.#survives({ write, sent, action });
       if (last === undefined) continue;
       const [inTurn] = experiments.like({ write, sent: [write, write] });
@@ -208,7 +211,8 @@ export class Procedure {
       if (!mayLockOut(normal, inTurn, last) && !mayRenewKey(normal, last)) continue;
       if (endsProcess(last)) await this.#tester.settle();
       // An exit also ends a session in memory, without which the retry is refused in any case.
-      if (!endsProcess(last) || !(bench.writes.losesSessions || bench.writes.freshCopyOf(write)?.steps.length))
+      const losesSession = bench.writes.sessions.length > sessions || bench.writes.freshCopyOf(write)?.steps.length;
+      if (!endsProcess(last) || !losesSession)
         await this.#tester.test({ write, sent: [write, write], action: { ...action, isRetried: true } });
     }
   }

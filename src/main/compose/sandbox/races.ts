@@ -34,10 +34,10 @@ const FOLLOW_UPS_MAX = 4;
 export class Races {
   readonly #context: Context;
   readonly #tester: Tester;
-  readonly #sessions: SessionLocks;
+  readonly sessions: SessionLocks;
 
   constructor(context: Context, tester: Tester) {
-    [this.#context, this.#tester, this.#sessions] = [context, tester, new SessionLocks(context, tester)];
+    [this.#context, this.#tester, this.sessions] = [context, tester, new SessionLocks(context, tester)];
   }
 
   /** A counter that stops at zero hides that its last record was taken off twice. */
@@ -156,7 +156,7 @@ export class Races {
   /** Runs two writes at once, from the state before the first. Returns false unless both are valid in that state. */
   async run(write: number, other: number): Promise<boolean> {
     if (!(await this.#isValidBefore(write, other))) return false;
-    return this.#sessions.run([write, other], (...pair) => this.#race(...pair));
+    return this.sessions.run([write, other], (...pair) => this.#race(...pair));
   }
 
   async #race(write: number, other: number): Promise<Experiment[] | null> {

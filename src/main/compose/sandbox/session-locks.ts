@@ -1,12 +1,10 @@
 /** PHP and others serve one request of a session at a time, which hides every race. The second request then needs a session of its own. */
+import { tableOf } from '#core/compose/resilience/experiments/encode.ts';
 import type { Experiment } from '#core/compose/resilience/recording/experiment-events.ts';
 import { headerOf } from '#core/compose/workload/learned-requests.ts';
 import { logIn } from './logins.ts';
 import type { Context, Tester } from './tester.ts';
 import { inState, type Pair } from './variants.ts';
-
-/** A row's lock blocks the second request in any session, so one race cannot rule a session's lock out. */
-const COMPARISONS_MAX = 3;
 
 /** Returns its experiments with a hold, or null unless both writes are valid. */
 type Race = (...pair: Pair) => Promise<Experiment[] | null>;
@@ -15,10 +13,13 @@ type Race = (...pair: Pair) => Promise<Experiment[] | null>;
 const reachIn = ({ isBlocked, isInForce }: Experiment): number => (isBlocked ? Number(isInForce) : 2);
 
 export class SessionLocks {
+  /** The writes of the races that a lock has hidden, because they got no second session. */
+  readonly hidden = new Set<string>();
   readonly #context: Context;
   readonly #tester: Tester;
   #areInUse = false;
-  #comparisons = 0;
+  /** The pairs of learned writes that have run both ways. */
+  readonly #compared = new Set<string>();
 
   constructor(context: Context, tester: Tester) {
     [this.#context, this.#tester] = [context, tester];
@@ -30,17 +31,33 @@ export class SessionLocks {
       const moved = await this.#inTwoSessions(pair);
       return moved && race(...moved);
     };
-    if (this.#areInUse) return ((await apart()) ?? (await race(...pair))) !== null;
+    if (this.#areInUse && (await apart())) return true;
     const together = await race(...pair);
     if (together === null) return false;
     const { experiments } = this.#context;
-    const mayBeHidden =
-      together.some(({ isBlocked }) => isBlocked) && together.every((one) => experiments.causesOf(one).length === 0);
-    const again = mayBeHidden && this.#comparisons < COMPARISONS_MAX ? await apart() : null;
-    if (again === null) return true;
-    this.#comparisons += 1;
-    this.#areInUse = again.some((one, index) => reachIn(one) > reachIn(together[index] ?? one));
+    const requests = experiments
+      .writesIn({ write: pair[0], sent: pair })
+      .map((one) => experiments.setting.writes[one]?.request ?? '');
+    if (!this.#mayHide(together)) return true;
+    if (this.#areInUse) for (const request of requests) this.hidden.add(request);
+    else if (!this.#compared.has(String(requests))) {
+      this.#compared.add(String(requests));
+      this.#areInUse = ((await apart()) ?? []).some((one, index) => reachIn(one) > reachIn(together[index] ?? one));
+    }
     return true;
+  }
+
+  /** Whether the second request has waited at each statement of the outcome. A row's lock looks the same. */
+  #mayHide(held: readonly Experiment[]): boolean {
+    const { experiments } = this.#context;
+    const isOvertaken = ({ sent: [first = 0], action, isInForce, isBlocked }: Experiment): boolean =>
+      isInForce &&
+      !isBlocked &&
+      experiments.normalOf(first).effect.some(({ table }) => action && table === tableOf(action.point));
+    return (
+      held.some(({ isBlocked }) => isBlocked) &&
+      !held.some((one) => isOvertaken(one) || experiments.causesOf(one).length > 0)
+    );
   }
 
   /** Null if the user cannot log in again, or the second write does not work in a new session. */

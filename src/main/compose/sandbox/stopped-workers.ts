@@ -5,9 +5,12 @@ import { isWrite } from '#core/compose/resilience/experiments/normal-outcome.ts'
 import { ARRIVAL_MS, SETTLE_MS } from '#core/compose/resilience/experiments/patience.ts';
 import { placeUsedBy } from '#core/compose/resilience/experiments/slow-workers.ts';
 import { message } from '#core/compose/resilience/message.ts';
-import { QUIET_MS, restore, untilQuiet } from './bench.ts';
+import { QUIET_MS, restore } from './bench.ts';
 import type { SeenCall } from './gates.ts';
 import type { Context } from './tester.ts';
+
+/** Some projects never fall quiet. */
+const JOBS_MS_MAX = 20_000;
 
 export class StoppedWorkers {
   readonly #context: Context;
@@ -62,7 +65,8 @@ export class StoppedWorkers {
     const hasPolled = (): boolean => seen.slice(earlier).some(({ call }) => this.#queues.includes(placeUsedBy(call)));
     for (const deadlineMs = Date.now() + arrivalMs; !hasPolled() && Date.now() < deadlineMs;)
       await delay(QUIET_MS, undefined, { signal: bench.signal });
-    await untilQuiet(bench, 0, SETTLE_MS);
+    for (const deadlineMs = Date.now() + JOBS_MS_MAX; bench.gates.quietMs < SETTLE_MS && Date.now() < deadlineMs;)
+      await delay(QUIET_MS, undefined, { signal: bench.signal });
   }
 
   /** Runs the jobs of earlier writes that wait in the write's state. They could repair its outcome by chance. */

@@ -19,6 +19,7 @@ import {
 } from '#core/compose/resilience/experiments/patience.ts';
 import { comparesReads, isFollowUp, isInterruption, isRace } from '#core/compose/resilience/experiments/points.ts';
 import { lagMsOf } from '#core/compose/resilience/experiments/replicas.ts';
+import { queuesJob } from '#core/compose/resilience/experiments/slow-workers.ts';
 import { checkOf, isConfirmed, repeatsCut } from '#core/compose/resilience/experiments/write-results.ts';
 import { isSameCause, isSameSighting, type Cause } from '#core/compose/resilience/experiments/write-row.ts';
 import { message } from '#core/compose/resilience/message.ts';
@@ -129,7 +130,8 @@ export class Tester {
   #needsWorkers(draft: Experiment): boolean {
     const { experiments } = this.#context;
     if (!this.workers.areAny || experiments.faultOf(draft) === null || !draft.isInForce) return false;
-    if (experiments.judge(draft).kind === null) return this.#recoveryFor(draft)?.beforeWorkers !== undefined;
+    if (experiments.judge(draft).kind === null)
+      return this.#recoveryFor(draft)?.beforeWorkers !== undefined && !queuesJob(experiments.normalOf(draft.write));
     return draft.waitedMs >= Math.max(SETTLE_MS, this.#jobsMs(draft)) && !this.#isListed(draft);
   }
 
@@ -194,26 +196,27 @@ export class Tester {
       await this.settle();
       attempt = await this.attempt(plan, patience, waitsMs);
     }
-    if (await this.#renewsExpiredSession(attempt)) attempt = await this.attempt(plan, patience, waitsMs);
+    // A token that expires during the run must not be taken for a refusal.
+    const refused = plan.sent.filter((_, index) => !isInterruption(plan) && attempt.responses[index]?.status === 401);
+    if (await this.#wasLoggedOut(refused)) attempt = await this.attempt(plan, patience, waitsMs);
     if ((isInterruption(plan) || isRace(plan)) && experiments.causesOf(attempt).length > 0) {
       // The plain repeat that has found the connection closed has also replaced the form's message.
       if (this.#closing.has(planKey(plan))) await this.attempt(plan, () => 0, waitsMs);
       attempt = await this.#forms.correct(plan, attempt);
     }
     // A second delivery that has lost its session says nothing about the first.
-    const isLoggedOut =
-      bench.writes.losesSessions && endsProcess(attempt) && attempt.responses[1]?.isAcknowledged === false;
+    const isRefused = endsProcess(attempt) && attempt.responses[1]?.isAcknowledged === false;
+    const isLoggedOut = isRefused && (await this.#wasLoggedOut(plan.sent));
     const experiment = this.keep(isLoggedOut ? { ...attempt, isInForce: false } : attempt);
     if (bench.services.exits.length > exits) await this.#recover(experiments.parentOf(plan.write));
     return experiment;
   }
 
-  /** A token that expires during the run must not be taken for a refusal. */
-  async #renewsExpiredSession({ sent, responses, ...plan }: Experiment): Promise<boolean> {
+  /** Whether one of these writes has needed a new session to work again. */
+  async #wasLoggedOut(sent: readonly number[]): Promise<boolean> {
     const { experiments, bench } = this.#context;
-    const refused = isInterruption(plan) ? [] : sent.filter((_, index) => responses[index]?.status === 401);
     const known = bench.writes.sessions.length;
-    for (const write of experiments.writesIn({ ...plan, sent: refused })) await this.#recover(write);
+    for (const write of new Set(sent.map((one) => experiments.parentOf(one)))) await this.#recover(write);
     return bench.writes.sessions.length > known;
   }
 
@@ -383,8 +386,7 @@ export class Tester {
       if (!isNormal) await delay(RETRY_MS, undefined, { signal: bench.signal });
       return { status, isNormal };
     };
-    const worksAfter = (hasRestarted: boolean) =>
-      worksAgain(withLogins(bench, write, repeat, hasRestarted), hasRestarted);
+    const worksAfter = (hasRestarted: boolean) => worksAgain(withLogins(bench, write, repeat), hasRestarted);
     if (await worksAfter(bench.services.hasRestarted)) return;
     for (const service of new Set(normal.calls.filter(isWrite).map(({ from }) => from))) {
       for (const node of bench.services.nodesOf(service)) await bench.services.kill(node);

@@ -52,8 +52,6 @@ export class Writes {
   queries: ReadonlySet<Captured> = new Set();
   /** The sessions that replace those of the smoke test, oldest first, each with the learned write whose tokens it has. */
   readonly sessions: { write: number; renew: Renew }[] = [];
-  /** Whether a restart has logged a user out. */
-  losesSessions = false;
   readonly #options: Pick<ResilienceOptions, 'client' | 'signal' | 'expected'>;
   readonly #entries: Entry[];
   /** Files and memory outlast a run, so a retest must not use the same marks. */

@@ -100,6 +100,11 @@ export const coverageTexts: Record<ResilienceMessage['text'], Text> = {
     'aucune instruction n’a pu être mise en échec dans {names} : une erreur ignorée dans une transaction peut donc passer. Il faut un compte autorisé à créer des déclencheurs',
     'no se pudo hacer fallar ninguna sentencia en {names}, así que un error ignorado en una transacción puede pasar. Hace falta un usuario que pueda crear disparadores',
   ],
+  'resilience.write.one-session': [
+    'a session serves one request at a time, and a second session did not work, so races can pass: {names}',
+    'une session traite une requête à la fois, et une seconde session n’a pas fonctionné ; des accès concurrents peuvent donc passer : {names}',
+    'una sesión atiende una solicitud a la vez, y una segunda sesión no funcionó, así que pueden pasar condiciones de carrera: {names}',
+  ],
   'resilience.write.encrypted': [
     'transactions and jobs are not recognized under TLS, so their races can pass. Turn it off for the test: {names}',
     'sous TLS, les transactions et les tâches ne sont pas reconnues, et leurs accès concurrents peuvent passer. Désactivez-le pour le test : {names}',

@@ -9,7 +9,7 @@ import type { Judgement } from './judge.ts';
 import { LATE_MS_MAX } from './late-jobs.ts';
 import type { NormalOutcome, Setting } from './normal-outcome.ts';
 import { POLL_PERIOD_MS, SETTLE_MS } from './patience.ts';
-import { isInsert } from './points.ts';
+import { isInsert, isInterruption } from './points.ts';
 
 /** `queues` are the tables from which it takes its jobs, such as `db: jobs`. */
 export type SlowWorker = { service: string; queues: string[] };
@@ -81,21 +81,19 @@ export class WorkerWatch {
 
 const subjectOf = (one: Difference): string => (one.op === 'update' ? columnOf(one, one.column) : placeOf(one));
 
-/** The normal outcome lacks the results of the workers' jobs, so only what was wrong before them, and still is, counts. */
+export const queuesJob = ({ repeats, jobTables }: NormalOutcome): boolean =>
+  repeats.some(({ changes }) => changes.some((row) => jobTables.has(placeOf(row))));
+
+/** If the write queues a job, its normal outcome lacks that job's results. Then only what was wrong before the workers ran, and still is, counts. */
 export function judgeRepair(
   normal: NormalOutcome,
   { beforeWorkers, ...experiment }: Experiment,
   judge: (experiment: Experiment) => Judgement,
 ): Judgement {
   const after = judge(experiment);
-  if (beforeWorkers === undefined) return after;
+  if (beforeWorkers === undefined || (isInterruption(experiment) && !queuesJob(normal))) return after;
   const before = judge({ ...experiment, ...beforeWorkers });
-  if (before.kind === null) {
-    // If the write normally queues nothing, a surplus comes from a job that has repeated the lost call.
-    const queuesJob = normal.effect.some((row) => normal.jobTables.has(placeOf(row)));
-    const isRepeated = experiment.action?.type === 'cut-after' && after.kind === 'repeated-write' && !queuesJob;
-    return isRepeated ? after : before;
-  }
+  if (before.kind === null) return before;
   const left = new Set([...after.differences, ...after.remarks].map(subjectOf));
   const [differences = [], remarks = []] = [before.differences, before.remarks].map((some) =>
     some.filter((one) => left.has(subjectOf(one))),

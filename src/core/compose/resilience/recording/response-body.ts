@@ -4,7 +4,7 @@
  * A body has failed if it states an error, or if other content has taken the place of the normal one. A body that only
  * lacks something, or has something more, still acknowledges its write: an application that swallows an error responds so.
  */
-import { shapeOf, type BodyShape, type FieldValue, type Part } from './response-shape.ts';
+import { shapeOf, STATUS, type BodyShape, type FieldValue, type Part } from './response-shape.ts';
 
 /** `unusual` is still a success. */
 export type BodyResult = 'usual' | 'unusual' | 'failed';
@@ -18,7 +18,6 @@ type Field = { isTop: boolean; name: string; value: FieldValue; normal: NormalFi
 
 const SUCCESS = /^(?:is_?)?(?:ok|success(?:ful)?|succeeded)$/i;
 const ERROR = /^(?:is_?|has_?)?(?:errors?|fail(?:ed|ure)?)$/i;
-const STATUS = /(?:status|code)$/i;
 /** This status promises the work, whatever else its body holds. */
 const ACCEPTED = 202;
 

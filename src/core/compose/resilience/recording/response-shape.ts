@@ -26,6 +26,7 @@ export type BodyShape = {
   text: string;
 };
 
+export const STATUS = /(?:status|code)$/i;
 const GRAPHQL_FIELDS = ['data', 'errors', 'extensions'];
 /** Begins a line of server-sent events, or a row of React's server components. */
 const LINE_PREFIX = /^(?:data|[\da-f]+): ?/;
@@ -82,10 +83,12 @@ export function shapeOf(body: string): BodyShape {
   return { ...shape, text: trimmed };
 }
 
-/** An envelope has one object, beside numbers such as a status or a sequence number. */
+/** An envelope has a single field, or one object beside a status and other numbers. A record has an id. */
 function contentOf(entries: [string, unknown][]): [string, unknown] | undefined {
-  const [content, ...others] = entries.filter(([name, value]) => typeof value !== 'number' || /id$/i.test(name));
-  return entries.length === 1 ? entries[0] : others.length === 0 && isFields(content?.[1]) ? content : undefined;
+  if (entries.length === 1) return entries[0];
+  const [content, more] = entries.filter(([name, value]) => typeof value !== 'number' || /id$/i.test(name));
+  const hasStatus = entries.some(([name, value]) => typeof value === 'number' && STATUS.test(name));
+  return hasStatus && more === undefined && isFields(content?.[1]) ? content : undefined;
 }
 
 /** Returns the field that the object wraps, if any. */

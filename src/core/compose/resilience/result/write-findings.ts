@@ -130,9 +130,6 @@ const isPartOf = (minor: Sighting, whole: Sighting): boolean =>
   String([minor.kind, minor.trigger, minor.requests]) === String([whole.kind, whole.trigger, whole.requests]) &&
   whole.differences.some((one) => minor.places.includes(placeOf(one)));
 
-const originOf = ({ fault, requests, setup, when, said }: Sighting): string =>
-  JSON.stringify([fault, requests, setup, when, said.text]);
-
 export function writeFindingsOf(rows: readonly WriteRow[] = []): Finding[] {
   const sightings = rows
     .flatMap(({ cells }) => cells.flatMap(({ fault, weaknesses }) => weaknesses.map((one) => ({ ...one, fault }))))
@@ -144,17 +141,7 @@ export function writeFindingsOf(rows: readonly WriteRow[] = []): Finding[] {
     if (cause === undefined) causes.push([sighting]);
     else cause.push(sighting);
   }
-  // One step may leave several shared tables wrong.
-  const saysMore = (group: Sighting[], index: number): boolean =>
-    !group.every(
-      (one) =>
-        one.isShared &&
-        causes
-          .slice(0, index)
-          .flat()
-          .some((other) => originOf(other) === originOf(one)),
-    );
-  return causes.filter(saysMore).map((group) => {
+  return causes.map((group) => {
     const [{ kind, places, requests, said, remedy, log, differences, runMs, edge, isShared, isInJob, trigger }] = group;
     const setup = group[0].setup && message(`resilience.write.setup.${group[0].setup}`);
     const unusual = group[0].isUnusual && message('resilience.write.seen.unusual');
