@@ -58,14 +58,14 @@ test('logs a job that writes after the end of the smoke test', async () => {
   expect(journey.calls.map(({ call }) => call.command)).toEqual(['UPDATE scans']);
 });
 
-test('a form keeps its place and state if its capture arrives after its write', async () => {
+test('the pages before and after a write get their own states, whenever their captures arrive', async () => {
   let state = 0;
   const stores = { changes: async () => [], save: async () => (state += 1) };
   const gates = { quietMs: Infinity, catalog: new Catalog() } as Gates;
   const journey = new Journey(stores as never, gates, state, () => undefined);
   await gates.decide({ isEntry: true, call: { role: 'write' }, callee: 'app', callerPort: 1 } as SeenCall);
-  await journey.end();
   const exchange = { node: 'app', callerPort: 1, target: '/', status: 200, contentType: '', headers: [], body: '' };
   for (const method of ['GET', 'POST', 'GET']) journey.add({ ...exchange, method, response: {} } as never);
-  expect([...journey.reads.values()].map((read) => read.state)).toEqual([1, 2]);
+  await journey.end();
+  expect([...journey.reads.values()].map((read) => read.state)).toEqual([0, 2]);
 });

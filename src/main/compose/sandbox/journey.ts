@@ -97,9 +97,11 @@ export class Journey {
   #writtenMs = 0;
   /** The state after the last write. */
   #state: number;
+  readonly #initial: number;
 
   constructor(stores: TrackedStores, gates: Gates, state: number, onChange: () => void) {
     [this.#stores, this.#gates, this.#state, this.#onChange] = [stores, gates, state, onChange];
+    this.#initial = state;
     gates.decide = (seen) => (seen.isEntry && seen.call.role === 'write' ? this.#admit(seen) : this.#log(seen));
   }
 
@@ -108,7 +110,17 @@ export class Journey {
     if (method === 'GET') {
       // Captures arrive in order, but may do so after the next write has been let in.
       const known = this.steps.findLastIndex((one) => one.captured || Date.now() - (one.sentMs ?? 0) > CAPTURE_MS) + 1;
-      const step = { name: '', state: this.steps[known]?.state ?? this.#state, captured, appended: [], changed: [] };
+      const [previous, initial] = [this.steps[known - 1], this.#initial];
+      const step = {
+        name: '',
+        // The previous write's state is saved only once that has settled.
+        get state() {
+          return previous?.stateAfter ?? previous?.state ?? initial;
+        },
+        captured,
+        appended: [],
+        changed: [],
+      };
       if (this.reads.size < READS_MAX && kindOf(captured) !== 'static')
         this.reads.set(`${known} ${node} ${target}`, step);
     } else if (method !== 'HEAD' && method !== 'OPTIONS') {

@@ -299,12 +299,15 @@ export class Learner {
   /** Returns whether a write that cannot be repeated works as a fresh copy, or in a new session. It gets only one of those. */
   async #findWay(write: number): Promise<boolean> {
     const { bench } = this.#context;
-    if (await this.#findFreshCopy(write)) return true;
-    if (bench.writes.sessions.some((one) => one.write === write)) return false;
-    return renewSession(bench, write, async () => {
+    const { sessions } = bench.writes;
+    // Once a session has ended, a login is likelier to help, and leaves the write its races with other records.
+    if (sessions.length === 0 && (await this.#findFreshCopy(write))) return true;
+    const worksInIt = async (): Promise<boolean> => {
       this.#untried.delete(write);
       return (await this.#works(write)) || this.#findFreshCopy(write);
-    });
+    };
+    const mayLogIn = sessions.every((one) => one.write !== write);
+    return (mayLogIn && (await renewSession(bench, write, worksInIt))) || this.#findFreshCopy(write);
   }
 
   async #works(write: number): Promise<boolean> {
