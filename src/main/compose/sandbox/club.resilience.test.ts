@@ -15,5 +15,5 @@ test('finds each defect, and clears its fix', { tags: ['slow', 'postgres'], time
   expect(checksIn(report, 'fine')).toContain('POST /club/teams twice');
   vi.stubEnv('FIXED', '1');
   const retest = await run();
-  expect([checksIn(retest, 'weak'), checksIn(retest, 'unclear'), retest.fixed.length]).toEqual([[], [], 2]);
+  expect([checksIn(retest, 'weak'), checksIn(retest, 'unclear'), retest.fixed.length]).toEqual([[], [], 3]);
 });

@@ -5,7 +5,7 @@
 import type { Experiment, ExperimentCall } from '../recording/experiment-events.ts';
 import { columnOf, type Difference } from './differences.ts';
 import { placeOf, tableOf } from './encode.ts';
-import type { Judgement } from './judge.ts';
+import { isJobRow, type Judgement } from './judge.ts';
 import { LATE_MS_MAX } from './late-jobs.ts';
 import type { NormalOutcome, Setting } from './normal-outcome.ts';
 import { POLL_PERIOD_MS, SETTLE_MS } from './patience.ts';
@@ -95,9 +95,9 @@ export function judgeRepair(
   const before = judge({ ...experiment, ...beforeWorkers });
   if (before.kind === null) return before;
   const left = new Set([...after.differences, ...after.remarks].map(subjectOf));
-  const [differences = [], remarks = []] = [before.differences, before.remarks].map((some) =>
-    some.filter((one) => left.has(subjectOf(one))),
-  );
+  const differences = before.differences.filter((one) => left.has(subjectOf(one)));
+  // A further job that has run is no sign of pending work.
+  const remarks = before.remarks.filter((one) => left.has(subjectOf(one)) && !isJobRow(normal, one));
   const isRepaired = after.kind === null || (differences.length === 0 && before.differences.length > 0);
   return isRepaired ? { kind: null, differences: [], remarks } : { ...before, differences, remarks };
 }
