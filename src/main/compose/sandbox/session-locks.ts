@@ -75,6 +75,9 @@ export class SessionLocks {
       ...(lowered && { lowered }),
     });
     bench.writes.useSecondSession(moved, renew);
+    // A login may end the user's other sessions, which later experiments need.
+    const first = await this.#tester.referOnce({ write: moved, sent: [moved] });
+    if (!first.responses[0]?.isAcknowledged) return this.#tester.wasLoggedOut([write]).then(() => null);
     const alone = await this.#tester.referOnce({ write: moved, sent: [other] });
     const hasEffect = experiments.normalOf(other).compared(alone.changes).length > 0;
     return alone.responses[0]?.isAcknowledged && hasEffect ? [moved, other === write ? moved : other] : null;

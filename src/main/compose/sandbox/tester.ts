@@ -198,7 +198,7 @@ export class Tester {
     }
     // A token that expires during the run must not be taken for a refusal.
     const refused = plan.sent.filter((_, index) => !isInterruption(plan) && attempt.responses[index]?.status === 401);
-    if (await this.#wasLoggedOut(refused)) attempt = await this.attempt(plan, patience, waitsMs);
+    if (await this.wasLoggedOut(refused)) attempt = await this.attempt(plan, patience, waitsMs);
     if ((isInterruption(plan) || isRace(plan)) && experiments.causesOf(attempt).length > 0) {
       // The plain repeat that has found the connection closed has also replaced the form's message.
       if (this.#closing.has(planKey(plan))) await this.attempt(plan, () => 0, waitsMs);
@@ -206,14 +206,14 @@ export class Tester {
     }
     // A second delivery that has lost its session says nothing about the first.
     const isRefused = endsProcess(attempt) && attempt.responses[1]?.isAcknowledged === false;
-    const isLoggedOut = isRefused && (await this.#wasLoggedOut(plan.sent));
+    const isLoggedOut = isRefused && (await this.wasLoggedOut(plan.sent));
     const experiment = this.keep(isLoggedOut ? { ...attempt, isInForce: false } : attempt);
     if (bench.services.exits.length > exits) await this.#recover(experiments.parentOf(plan.write));
     return experiment;
   }
 
   /** Whether one of these writes has needed a new session to work again. */
-  async #wasLoggedOut(sent: readonly number[]): Promise<boolean> {
+  async wasLoggedOut(sent: readonly number[]): Promise<boolean> {
     const { experiments, bench } = this.#context;
     const known = bench.writes.sessions.length;
     for (const write of new Set(sent.map((one) => experiments.parentOf(one)))) await this.#recover(write);
