@@ -152,7 +152,8 @@ export class Procedure {
     await this.#interrupt(write, [...cutsOf(normal), ...reads]);
     await this.#failStatements(write);
     const twice = { write, sent: [write, write] };
-    const check = !experiments.hasIdentity(write) && checkCutOf(normal, experiments.like(twice)[0]);
+    const check =
+      !experiments.hasIdentity(write) && checkCutOf(normal, experiments.like(twice)[0], bench.gates.background);
     if (check) await this.#survives({ ...twice, action: check });
     for (const plan of errorStatusPlansOf(experiments, write)) await this.#tester.probe(plan);
     if (bench.writes.readsOf(write).length === 0) return;

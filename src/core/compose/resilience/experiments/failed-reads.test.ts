@@ -2,7 +2,8 @@ import { expect, test } from 'vitest';
 import type { RowChange } from '#protocol/store-changes.ts';
 import type { ExperimentCall } from '../recording/experiment-events.ts';
 import { at, call, deleted, inserted, Notes, updated } from './experiments.testing.ts';
-import { readCutsOf, repeatedReadCutOf } from './failed-reads.ts';
+import { checkCutOf, readCutsOf, repeatedReadCutOf } from './failed-reads.ts';
+import { callKey } from './normal-outcome.ts';
 import { messageInDoubt } from './points.ts';
 import { writeRowsOf } from './write-results.ts';
 
@@ -123,4 +124,14 @@ test('a job that gives up after a failed read has lost its work, and has used no
     notes.run({ write: 0, sent: [0], action: cutOf(lookup) }, { rows, calls }),
   );
   expect([kind, trigger]).toEqual(['false-success', undefined]);
+});
+
+test('neither a poll nor a ping is taken for the check that has refused a repeat', () => {
+  const [rows, poll] = [[inserted('offers', { id: 1 })], call('SELECT notices')];
+  const reads = [call('SELECT offers'), poll, call('SELECT')];
+  const calls = [...reads, call('INSERT offers')];
+  const notes = new Notes([{ request: 'POST /offers', appended: [] }]).learn(0, { rows, calls });
+  const inTurn = notes.run({ write: 0, sent: [0, 0] }, { rows, calls: [...calls, ...reads], statuses: [201, 409] });
+  const action = checkCutOf(notes.experiments.normalOf(0), inTurn, new Set([callKey(poll)]));
+  expect(action?.point).toMatchObject({ command: 'SELECT offers', nth: 1 });
 });

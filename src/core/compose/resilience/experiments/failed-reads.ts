@@ -69,10 +69,16 @@ export function readCutsOf(
  * A check for a duplicate finds nothing in a plain run, so its failure shows only in a repeat. `inTurn` sent the write twice. If the
  * second was refused, its last read of a database has decided that.
  */
-export function checkCutOf(normal: NormalOutcome, inTurn: Experiment | undefined): Action | null {
+export function checkCutOf(
+  normal: NormalOutcome,
+  inTurn: Experiment | undefined,
+  background: ReadonlySet<string>,
+): Action | null {
   const { stores, keyStores } = normal.setting;
   if (inTurn?.responses[1]?.isAcknowledged !== false || normal.effect.some(({ op }) => op === 'delete')) return null;
-  const read = inTurn.calls.findLast(
+  // A poll of the same service may fall into the request.
+  const own = inTurn.calls.filter((call) => !background.has(callKey(call)));
+  const read = own.findLast(
     ({ role, isJob, to, command }) =>
       role === 'read' && command !== PING && !isJob && stores.includes(to) && !keyStores.includes(to),
   );
