@@ -55,7 +55,7 @@ const LOGIN_PATH =
   /(?:^(?:\/(?:api|rest|v\d+|users?|accounts?|admin|security|jwt))*|\/auth)(?:\/(?:auth|authorize|tokens?|sessions?|refresh))+(?:\/new)?\/?$/i;
 const SIGN_UP =
   /regist|sign[-_]?up|join|enrol|create_?(?:user|account|customer|admin)|(?:user|account|customer)Create|\/(?:user|account|customer|member)s?(?:\/(?:add|new|create))?\/?$/i;
-const PASSWORD = /passw(?:or)?d|^(?:pwd|_?pass)$/i;
+const PASSWORD = /passw(?:or)?d|^pwd$/i;
 export const TOKEN = /^[\w+/=.|-]{16,}$/;
 const STREAM_PATH = /\/(?:socket\.io|sockjs)\//;
 /** How many fields are tried one by one. */
@@ -79,8 +79,11 @@ export const operationsOf = (exchange: Captured): string[] =>
 
 const isLoginPath = (path: string): boolean => LOGIN.test(path) || LOGIN_PATH.test(path);
 const leadsToLogin = (location: string): boolean => isLoginPath(URL.parse(location, 'http://host')?.pathname ?? '');
+/** Anywhere but at a login, a `pass` may be a ticket. */
+const isPassword = (name: string, exchange: Captured): boolean =>
+  PASSWORD.test(name) || (/^_?pass$/i.test(name) && isLoginPath(pathOf(exchange)));
 export const passwordsIn = (exchange: Captured): BodyField[] =>
-  fieldsIn(exchange).filter(({ name, value }) => PASSWORD.test(name) && value !== '');
+  fieldsIn(exchange).filter(({ name, value }) => isPassword(name, exchange) && value !== '');
 
 const namesOf = (exchange: Captured): string[] => [pathOf(exchange), ...operationsOf(exchange)];
 export const isOldPassword = ({ name }: BodyField): boolean => /old|current/i.test(name);

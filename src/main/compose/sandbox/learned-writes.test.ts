@@ -68,6 +68,7 @@ test.each([
   ['POST /index.php', '{"password":"x"}', '{"token":"0123456789abcdef"}', 0],
   ['POST /login', '{"password":"x"}', '{}', 0],
   ['POST /index.php', '{"action":"login","password":"x"}', '{}', 0],
+  ['POST /bookings', '{"pass":"weekly"}', '{"id":"0123456789abcdef"}', 1],
   ['POST /Login.html', '{"pass":"x"}', '{}', 0],
 ])('%s with %s, which responds with %s, has %d rows', (line, body, response, count) => {
   const one = step(line, ['users'], [], body);
