@@ -297,8 +297,8 @@ class Trial {
       const stalledMs = STALLED_MS + (action?.awaitsJobs && endedMs < Infinity ? jobsMs : 0);
       const idleMs = hasEnded ? this.#quietMsAfter(sent.slice(1), held?.atMs) : stalledMs;
       const isOver = Date.now() - heldMs >= HOLD_MS_MAX;
-      const polls = endedMs < Infinity ? [] : this.#log.loopSince(held?.atMs ?? 0);
       const { lockPolls } = this.#timing;
+      const polls = endedMs === Infinity && (isOver || lockPolls?.size) ? this.#log.loopSince(held?.atMs ?? 0) : [];
       if (isOver) for (const key of polls) lockPolls?.add(key);
       const isLockedOut = polls.length > 0 && polls.every((key) => lockPolls?.has(key));
       return isOver || isLockedOut || hasStalled(this.#bench, idleMs, heldMs);

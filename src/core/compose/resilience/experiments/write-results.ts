@@ -229,7 +229,8 @@ function keptIn(normal: NormalOutcome, { changes }: Experiment, wrong: readonly 
 }
 
 function leftoverIn(normal: NormalOutcome, { changes, calls }: Experiment): string | undefined {
-  const left = normal.compared(changes).filter((row) => changesOf(normal).includes(placeOf(row)));
+  const places = changesOf(normal);
+  const left = normal.compared(changes).filter((row) => places.includes(placeOf(row)));
   const cut = calls.findIndex(({ isUnserved }) => isUnserved);
   const isLate = ({ table }: Change): boolean =>
     calls.findIndex((call) => isWrite(call) && tableOf(call) === table) > cut;
