@@ -92,6 +92,11 @@ export class Gates {
     await Promise.allSettled(taps.map(async (tap) => tap.gate(null, () => undefined)));
   }
 
+  /** Resolves once every call so far has been seen. A tap reports reads in batches, and any response ends its batch. */
+  async flush(): Promise<void> {
+    await Promise.allSettled([...this.#gated.values()].map(async (tap) => tap.isListening()));
+  }
+
   /** For how long no call has begun or ended, and none is being served. Held calls and the background do not count. */
   get quietMs(): number {
     const nowMs = Date.now();

@@ -9,18 +9,37 @@ import { Gates } from './gates.ts';
 import { runExperiment } from './lab.ts';
 import { Poolers } from './poolers.ts';
 
+/** The gate of one database. Like a real tap, it sends the events in `batch` before any response. */
+async function openGate() {
+  const batch: GateEvent[] = [];
+  let emit: (event: GateEvent) => void;
+  const flush = async () => batch.splice(0).forEach(emit);
+  const gate = async (_: unknown, listener: typeof emit) => (emit = listener);
+  const tap = { gate, decide: () => undefined, isListening: flush };
+  const taps = { listeningPorts: () => [], tapOf: async () => tap, ignoredAddresses: new Set() };
+  const session = { containers: [{ node: 'db', container: { addresses: [] } }], taps, find: () => undefined };
+  const gates = new Gates(session as never, { connects: () => false } as never, new Poolers([]), new Catalog());
+  await gates.refresh();
+  const benchWith = (changes: () => Promise<unknown>, writes = {}) =>
+    ({
+      gates,
+      values: new Values(),
+      setting: { stores: ['db'], keyStores: [] },
+      late: { polls: new Map() },
+      services: { exits: [], awaitRunning: async () => undefined },
+      stores: { restore: async () => undefined, changes },
+      writes: { stateOf: () => 0, begin: async () => null, hiddenStoreOf: () => undefined, ...writes },
+    }) as unknown as Bench;
+  return { emit: emit!, batch, flush, benchWith };
+}
+
 /** Runs a write until its job's call is seen. `onRead` runs after each read has taken its rows, and begins such a call with `write`. */
 async function rowsAfter(onRead: (reads: number, write: () => () => void) => void): Promise<number> {
   let [reads, calls, rows, nowMs] = [0, 0, 0, 0];
   // Each look at the clock takes a while, as on a busy machine.
   const clock = vi.spyOn(Date, 'now').mockImplementation(() => (nowMs += 100));
   onTestFinished(() => clock.mockRestore());
-  let emit: (event: GateEvent) => void;
-  const tap = { gate: async (_: unknown, listener: typeof emit) => (emit = listener), decide: () => undefined };
-  const taps = { listeningPorts: () => [], tapOf: async () => tap, ignoredAddresses: new Set() };
-  const session = { containers: [{ node: 'db', container: { addresses: [] } }], taps, find: () => undefined };
-  const gates = new Gates(session as never, { connects: () => false } as never, new Poolers([]), new Catalog());
-  await gates.refresh();
+  const { emit, benchWith } = await openGate();
   const write = () => {
     const id = (calls += 1);
     emit({ type: 'call', atMs: nowMs, call: { id, role: 'write', response: 'prompt' } } as GateEvent);
@@ -33,17 +52,8 @@ async function rowsAfter(onRead: (reads: number, write: () => () => void) => voi
     await setImmediate();
     return taken;
   };
-  const bench = {
-    gates,
-    values: new Values(),
-    setting: { stores: ['db'], keyStores: [] },
-    late: { polls: new Map() },
-    services: { exits: [], awaitRunning: async () => undefined },
-    stores: { restore: async () => undefined, changes },
-    writes: { stateOf: () => 0, begin: async () => null, hiddenStoreOf: () => undefined },
-  } as unknown as Bench;
   const experiment = await runExperiment(
-    bench,
+    benchWith(changes),
     { write: 0, sent: [] },
     { patienceMs: (draft) => (draft.calls.length > 0 ? 0 : 11_000), jobsMs: 0, lagMs: 0 },
   );
@@ -60,4 +70,15 @@ test('waits for a write that the store takes seconds to execute', async () => {
 
 test('ends although the application never stops writing', async () => {
   expect(await rowsAfter((_, write) => write()())).toBe(1);
+});
+
+test('the reads that show an outcome are no calls of the write, however late the tap reports them', async () => {
+  const { batch, flush, benchWith } = await openGate();
+  const read = async () => (
+    batch.push({ type: 'call', atMs: 1, call: { role: 'read', response: 'none' } } as GateEvent),
+    []
+  );
+  const bench = benchWith(() => flush().then(() => []), { hiddenStoreOf: () => 'db', readBefore: read, read });
+  const { calls } = await runExperiment(bench, { write: 0, sent: [] }, { patienceMs: () => 0, jobsMs: 0, lagMs: 0 });
+  expect(calls).toEqual([]);
 });

@@ -49,6 +49,7 @@ export async function runExperiment(bench: Bench, plan: ExperimentPlan, timing: 
   const prepared = await prepare(bench, plan);
   const hasReads = comparesReads(plan) || bench.writes.hiddenStoreOf(plan.write) !== undefined;
   const reads = hasReads ? await bench.writes.readBefore(plan.write) : null;
+  if (hasReads) await bench.gates.flush();
   const trial = new Trial(bench, plan, timing, { prepared, reads });
   bench.gates.decide = (seen) => trial.decide(seen);
   try {
@@ -328,8 +329,10 @@ class Trial {
   async #shown(): Promise<Change[] | null> {
     const { reads } = this.#before;
     if (reads === null) return null;
+    await this.#bench.gates.flush();
     this.#isObserving = true;
     const after = await this.#bench.writes.read(this.#plan.write);
+    await this.#bench.gates.flush();
     await untilQuiet(this.#bench, 0);
     this.#isObserving = false;
     return this.#bench.values.encode(shownChanges(reads, after));
