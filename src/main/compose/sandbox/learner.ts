@@ -12,7 +12,7 @@ import {
   tableWrittenBy,
 } from '#core/compose/resilience/experiments/late-jobs.ts';
 import { callKey, isWrite, NormalOutcome } from '#core/compose/resilience/experiments/normal-outcome.ts';
-import { POLL_PERIOD_MS } from '#core/compose/resilience/experiments/patience.ts';
+import { JOBS_MS_MAX, POLL_PERIOD_MS } from '#core/compose/resilience/experiments/patience.ts';
 import { hasJobs } from '#core/compose/resilience/experiments/points.ts';
 import {
   hasRespelledCall,
@@ -38,8 +38,6 @@ import type { Context, Tester } from './tester.ts';
 
 /** The recording keeps every changed row of every experiment. */
 const ROWS_MAX = 5_000;
-/** The longest that the jobs of a plain repeat are followed. */
-const JOBS_MS_MAX = 20_000;
 const IDLE_MS_MIN = 150;
 /** Long enough for a schedule that runs every minute. */
 const TIMERS_MS = 62_000;

@@ -6,13 +6,13 @@ import { mayFollow, type TimedCall } from '#core/compose/resilience/experiments/
 import { mayLockOut } from '#core/compose/resilience/experiments/left-locks.ts';
 import { pairsOf, unpreparedPairsOf } from '#core/compose/resilience/experiments/pairs.ts';
 import { endsProcess, RESPONSE_TIMEOUT_MS } from '#core/compose/resilience/experiments/patience.ts';
+import { cacheCutsOf } from '#core/compose/resilience/experiments/cache-points.ts';
+import { killsOf } from '#core/compose/resilience/experiments/kill-points.ts';
 import {
-  cacheCutsOf,
   cursorHoldsOf,
   cutsOf,
   delaysOf,
   errorsOf,
-  killsOf,
   repeatedCutOf,
 } from '#core/compose/resilience/experiments/points.ts';
 import { mayRenewKey } from '#core/compose/resilience/experiments/renewed-keys.ts';

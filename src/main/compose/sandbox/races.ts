@@ -2,14 +2,8 @@
 import { differencesOf, type Difference } from '#core/compose/resilience/experiments/differences.ts';
 import { sharedRowsOf } from '#core/compose/resilience/experiments/encode.ts';
 import { followUpHoldsOf, staleEditsOf } from '#core/compose/resilience/experiments/follow-ups.ts';
-import {
-  cacheHoldsOf,
-  holdsAtOnceOf,
-  holdsOf,
-  isRace,
-  overlapsOf,
-  readHoldsOf,
-} from '#core/compose/resilience/experiments/points.ts';
+import { cacheHoldsOf, readHoldsOf } from '#core/compose/resilience/experiments/cache-points.ts';
+import { holdsAtOnceOf, holdsOf, isRace, overlapsOf } from '#core/compose/resilience/experiments/points.ts';
 import { readsShowing, showsSecond } from '#core/compose/resilience/experiments/stale-reads.ts';
 import type { Experiment } from '#core/compose/resilience/recording/experiment-events.ts';
 import { nearDuplicatesOf, stopsDuplicate } from './near-duplicates.ts';

@@ -1,16 +1,12 @@
 /** Keeps the workers stopped that poll too rarely for an experiment, and runs them on demand. Most poll as soon as they start. */
 import { setTimeout as delay } from 'node:timers/promises';
-import { placeOf } from '#core/compose/resilience/experiments/encode.ts';
+import { placeOf, placeUsedBy } from '#core/compose/resilience/experiments/encode.ts';
 import { isWrite } from '#core/compose/resilience/experiments/normal-outcome.ts';
-import { ARRIVAL_MS, SETTLE_MS } from '#core/compose/resilience/experiments/patience.ts';
-import { placeUsedBy } from '#core/compose/resilience/experiments/slow-workers.ts';
+import { ARRIVAL_MS, JOBS_MS_MAX, SETTLE_MS } from '#core/compose/resilience/experiments/patience.ts';
 import { message } from '#core/compose/resilience/message.ts';
 import { QUIET_MS, restore } from './bench.ts';
 import type { SeenCall } from './gates.ts';
 import type { Context } from './tester.ts';
-
-/** Some projects never fall quiet. */
-const JOBS_MS_MAX = 20_000;
 
 export class StoppedWorkers {
   readonly #context: Context;

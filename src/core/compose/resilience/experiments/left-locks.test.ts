@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { RowChange } from '#protocol/store-changes.ts';
 import { at, call, inserted, Notes, updated } from './experiments.testing.ts';
 import { mayLockOut } from './left-locks.ts';
-import { killsOf } from './points.ts';
+import { killsOf } from './kill-points.ts';
 import { writeRowsOf } from './write-results.ts';
 
 const redis = (command: string) => call(command, { to: 'redis', connection: 1 });

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { at, call, inserted, Notes } from './experiments.testing.ts';
 import { areComplete, backoffMs, patienceMs } from './patience.ts';
-import { killsOf } from './points.ts';
+import { killsOf } from './kill-points.ts';
 
 const [order, item] = [call('INSERT orders'), call('INSERT items')];
 const rows = [inserted('orders', { id: 1 })];

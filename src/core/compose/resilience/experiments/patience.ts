@@ -18,6 +18,8 @@ const SUSPICION_MS = 3_000;
 const RETRY_MS = 10_000;
 /** A job that a worker has taken returns only when its lock has expired. BullMQ takes up to 90 s. */
 export const ARRIVAL_MS = 100_000;
+/** The longest that jobs without a fault are followed. Some projects never fall quiet. */
+export const JOBS_MS_MAX = 20_000;
 /** How much longer a backoff may be than the one before it. */
 const JITTER = 1.5;
 /** Some jobs are retried without end. */

@@ -2,16 +2,8 @@ import { describe, expect, test } from 'vitest';
 import type { RowChange } from '#protocol/store-changes.ts';
 import { call, deleted, inserted, Notes, updated } from './experiments.testing.ts';
 import { callKey } from './normal-outcome.ts';
-import {
-  cursorHoldsOf,
-  cutsOf,
-  delaysOf,
-  holdsAtOnceOf,
-  holdsOf,
-  killsOf,
-  overlapsOf,
-  overtakersOf,
-} from './points.ts';
+import { killsOf } from './kill-points.ts';
+import { cursorHoldsOf, cutsOf, delaysOf, holdsAtOnceOf, holdsOf, overlapsOf, overtakersOf } from './points.ts';
 
 const WRITES = ['POST /a', 'POST /b'].map((request) => ({ request, appended: [] }));
 const order = (id: number) => inserted('orders', { id });

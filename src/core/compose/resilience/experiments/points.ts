@@ -1,25 +1,21 @@
 /** Chooses the calls of a write at which each fault is tried. Pure. */
 import { ANY_TABLE } from '#protocol/call-gate.ts';
 import type { Action, Experiment, ExperimentCall, ExperimentPlan, Point } from '../recording/experiment-events.ts';
-import { placeOf, sharedRowsOf, tableOf } from './encode.ts';
+import { placeOf, placeUsedBy, sharedRowsOf, tableOf } from './encode.ts';
 import { callKey, isWrite, pointKey, type NormalOutcome, type UsualCall } from './normal-outcome.ts';
 
 /** The write calls that become permanent together: a transaction, or a single call. */
-type Unit = { calls: UsualCall[]; last: UsualCall };
+export type Unit = { calls: UsualCall[]; last: UsualCall };
 
 const ENDS_TRANSACTION = /^(?:COMMIT|END|EXEC|ROLLBACK|DISCARD|commit|abortTransaction)/;
 /** A call in a loop is sampled: only its first occurrences are tested. */
 const LOOP_ITEMS_MAX = 2;
-/** An outbox, a broker, and the first place of the job itself. */
-const RELAYED_PLACES_MAX = 3;
 
 export const endsTransaction = ({ command }: Pick<UsualCall, 'command'>): boolean =>
   ENDS_TRANSACTION.test(command ?? '');
 export const createsKey = ({ command }: UsualCall): boolean =>
   /^(?:SET|H?SETNX|INCR|H?INCRBY|SADD|EVAL|EVALSHA)$/.test(command ?? '');
 export const setsExpiry = ({ command }: ExperimentCall): boolean => /^P?EXPIRE(?:AT)?$/.test(command ?? '');
-const mayOnlyCache = (call: UsualCall): boolean =>
-  setsExpiry(call) || /^(?:DEL|UNLINK|SET|SETEX|INCR)$/.test(call.command ?? '');
 export const isInsert = ({ command }: ExperimentCall): boolean => /^insert /i.test(command ?? '');
 /** Whether the call may use the table, also through a join, a subquery or a view. */
 export const uses = (call: ExperimentCall, table: string): boolean =>
@@ -41,10 +37,10 @@ export function at(normal: NormalOutcome, type: Action['type'], call: UsualCall)
 export const isFaulted = ({ action }: Pick<ExperimentPlan, 'action'>, call: UsualCall): boolean =>
   action !== undefined && pointKey(call) === pointKey(action.point);
 
-const isTried = ({ nth }: UsualCall): boolean => nth < LOOP_ITEMS_MAX;
+export const isTried = ({ nth }: UsualCall): boolean => nth < LOOP_ITEMS_MAX;
 
 /** In the order in which they become permanent. */
-function unitsOf({ calls }: NormalOutcome): Unit[] {
+export function unitsOf({ calls }: NormalOutcome): Unit[] {
   const [units, open] = [[] as Unit[], new Map<number, UsualCall[]>()];
   for (const call of calls) {
     if (opensTransaction(call)) open.set(call.connection, open.get(call.connection) ?? []);
@@ -86,8 +82,7 @@ export function cutsOf(normal: NormalOutcome): Action[] {
 /** The SQL statements that change rows inside the request's transactions. Outside of one, an error does what a cut does. */
 export function errorsOf(normal: NormalOutcome): Action[] {
   const places = new Set([...normal.effect.map(placeOf), ...normal.transient]);
-  const changesRows = (call: UsualCall): boolean =>
-    places.has(placeOf({ store: call.to, table: tableOf(call) })) || normal.touched.has(tableOf(call));
+  const changesRows = (call: UsualCall): boolean => places.has(placeUsedBy(call)) || normal.touched.has(tableOf(call));
   return unitsOf(normal)
     .filter((unit) => /^(?:COMMIT|END)/.test(unit.last.command ?? '') && !unit.last.isJob && matters(normal, unit))
     .flatMap(({ calls }) => calls.filter((call) => isTried(call) && changesRows(call)))
@@ -104,6 +99,10 @@ export const isFollowUp = ({ action }: Pick<ExperimentPlan, 'action'>): boolean 
 /** Whether a second write is sent while the first is in flight. */
 export const isRace = (plan: Pick<ExperimentPlan, 'action'>): boolean =>
   plan.action?.type === 'hold' || plan.action?.type === 'overlap' || isFollowUp(plan);
+
+/** Whether the smoke test's reads, and not the rows, are its outcome. */
+export const comparesReads = ({ action }: Pick<ExperimentPlan, 'action'>): boolean =>
+  action?.hasReads ?? ['read-during', 'read-around', 'write-during'].includes(action?.type ?? '');
 
 /** How often the call that meets the experiment's fault occurs in it, or else in `calls`. */
 export const occurrencesOf = (experiment: Experiment, calls: readonly ExperimentCall[] = experiment.calls): number =>
@@ -140,7 +139,7 @@ export function messageInDoubt(normal: NormalOutcome, experiment: Experiment): U
 }
 
 /** Whether the unit may hold a part of the outcome. A cache does not, nor does a time of last use. */
-function matters(normal: NormalOutcome, { calls, last }: Unit): boolean {
+export function matters(normal: NormalOutcome, { calls, last }: Unit): boolean {
   const { effect, touched, setting } = normal;
   if (!setting.stores.includes(last.to)) return normal.isUnreadable(last.to);
   if (normal.isQueue(last.to)) return hasJobs(normal);
@@ -271,7 +270,7 @@ function overtakableOf(normal: NormalOutcome): { call: UsualCall; unit: Unit }[]
   const handsOver = ({ calls, last, last: { to } }: Unit): boolean =>
     goesOn(last) ||
     normal.isUnreadable(to) ||
-    calls.some((call) => normal.jobTables.has(placeOf({ store: to, table: tableOf(call) })) || isTaken(call));
+    calls.some((call) => normal.jobTables.has(placeUsedBy(call)) || isTaken(call));
   const handedOverAt = Math.min(...units.filter(handsOver).map(({ last }) => indexOf(last)));
   return units.flatMap((unit) => {
     const [first = unit.last] = unit.calls;
@@ -291,106 +290,4 @@ export function overtakersOf(normal: NormalOutcome): UsualCall[] {
   return normal.calls.filter(
     (job) => job.isJob && written.some((one) => one.to === job.to && one.from !== job.from && uses(job, tableOf(one))),
   );
-}
-
-const mayBeCache = (normal: NormalOutcome, { last: { to } }: Unit): boolean =>
-  normal.setting.keyStores.includes(to) || normal.isUnreadable(to);
-
-const addsElement = ({ command }: UsualCall): boolean => /^(?:[LR]PUSH|SADD|XADD)$/.test(command ?? '');
-const overwrites = ({ command }: UsualCall): boolean => /^(?:[HMP]*SET(?:EX)?|ZADD|PUT|POST)\b/i.test(command ?? '');
-
-/** The first commit that follows a write to a key store. If it fails, a cache may be ahead of the database. */
-export function cacheCutsOf(normal: NormalOutcome): Action[] {
-  const units = unitsOf(normal).filter(({ last }) => !last.isJob);
-  const set = units.findIndex(
-    ({ calls, last }) => normal.setting.keyStores.includes(last.to) && calls.some(overwrites),
-  );
-  const updates = (call: UsualCall): boolean =>
-    normal.effect.some(({ op, table }) => op === 'update' && table === tableOf(call));
-  const commit = set >= 0 && units.slice(set).find((unit) => !mayBeCache(normal, unit) && unit.calls.some(updates));
-  return commit ? [{ ...at(normal, 'cut-before', commit.last), hasReads: true }] : [];
-}
-
-/**
- * Where a request that has committed an update, and so released its lock, may copy the row to a cache or an index. Requests often
- * share one connection to that, on which none can overtake another, so the response to the commit is held first.
- */
-export function cacheHoldsOf(normal: NormalOutcome): Action[] {
-  const units = unitsOf(normal).filter(({ last }) => !last.isJob);
-  const isCommit = (unit: Unit): boolean => !mayBeCache(normal, unit) && matters(normal, unit);
-  const commit = units.findIndex(isCommit);
-  if (commit < 0 || !normal.effect.some(({ op }) => op === 'update')) return [];
-  const copies = units
-    .slice(commit)
-    .filter((unit) => mayBeCache(normal, unit) && unit.calls.some(overwrites) && isTried(unit.last));
-  const [first] = copies;
-  const committed = first && units.slice(0, units.indexOf(first)).findLast(isCommit);
-  if (!committed) return [];
-  const holdAt = ({ last }: Unit): Action => at(normal, 'write-during', last);
-  return [{ ...holdAt(committed), holdsResponse: true }, ...copies.map(holdAt)];
-}
-
-/** Whether the smoke test's reads, and not the rows, are its outcome. */
-export const comparesReads = ({ action }: Pick<ExperimentPlan, 'action'>): boolean =>
-  action?.hasReads ?? ['read-during', 'read-around', 'write-during'].includes(action?.type ?? '');
-
-/**
- * Where a change becomes visible, after the request has written to what may be a cache. If it writes there only afterwards,
- * its last commit is tried, which confirms that fix. A job that is queued afterwards is no such write.
- */
-export function readHoldsOf(normal: NormalOutcome): Action[] {
-  const isCache = (unit: Unit): boolean => mayBeCache(normal, unit);
-  const units = unitsOf(normal).filter((unit) => !unit.last.isJob && (isCache(unit) || matters(normal, unit)));
-  const commits = units.filter((unit) => !isCache(unit) && isTried(unit.last));
-  const late = commits.filter((unit) => [units[units.indexOf(unit) - 1]].some((one) => one && isCache(one)));
-  const mayClear = (unit: Unit): boolean => isCache(unit) && !unit.calls.every(addsElement);
-  const chosen = late.length === 0 && units.some(mayClear) ? commits.slice(-1) : late;
-  return chosen.map((unit) => at(normal, 'read-during', unit.last));
-}
-
-/** The request's first call that ends the life of a key which it may have created: an expiry, or the release of a lock. */
-function keyEndOf(normal: NormalOutcome): Unit | undefined {
-  const units = unitsOf(normal).filter(({ last }) => !last.isJob && normal.setting.keyStores.includes(last.to));
-  const releases = ({ command }: UsualCall): boolean => /^(?:H?DEL|UNLINK|SREM|EVAL|EVALSHA)$/.test(command ?? '');
-  const created = units.findIndex(({ last }) => createsKey(last));
-  return units.find(({ last }, index) => created >= 0 && index > created && (setsExpiry(last) || releases(last)));
-}
-
-/**
- * A restart takes seconds, so a service is killed only at a few calls: after the request's first step, which may take a lock,
- * after its first one that stays, before it ends a key, before its job's first write, and before the job is acknowledged.
- * That is the first call to its queue after its work; later ones wait for the next job. A worker may first relay the job from
- * an outbox to a queue, so it is then also killed before it writes to the next places.
- */
-export function killsOf(normal: NormalOutcome, canKill: (service: string) => boolean): Action[] {
-  const units = unitsOf(normal).filter((unit) => matters(normal, unit));
-  const { job = [], request = [] } = Object.groupBy(units, ({ last }) => (last.isJob ? 'job' : 'request'));
-  const byService = (some: Unit[]): Unit[][] => [...Map.groupBy(some, ({ last }) => last.from).values()];
-  const stays = ({ calls }: Unit): boolean =>
-    calls.some((call) => normal.effect.some(({ table }) => table === tableOf(call)));
-  // An earlier statement on that table may have matched no row.
-  const isShown = ({ calls }: Unit): boolean =>
-    calls.some(({ command }) =>
-      normal.effect.some(({ op, table }) => `${op} ${table}`.toLowerCase() === command?.toLowerCase()),
-    );
-  const isWork = ({ last }: Unit): boolean => !normal.isQueue(last.to);
-  const mayRelay = ({ last: { to, isHttp } }: Unit): boolean =>
-    (normal.isQueue(to) || (normal.isUnreadable(to) && !isHttp)) &&
-    !request.some(({ last }) => last.to === to && !mayOnlyCache(last));
-  const placeIn = ({ calls: [first], last }: Unit): string => `${last.to} ${tableOf(first ?? last)}`;
-  const firstWorkOf = (own: Unit[]): Unit[] =>
-    [...Map.groupBy(own.filter(isWork), placeIn).values()]
-      .slice(0, own.some(mayRelay) ? RELAYED_PLACES_MAX : 1)
-      .flatMap((same) => same.slice(0, 1));
-  const chosen = [
-    ...[0, ...[stays, isShown].map((is) => Math.max(0, request.findIndex(is)))].flatMap((step) =>
-      byService(request.slice(step + 1)).map((own) => own[0]),
-    ),
-    keyEndOf(normal),
-    ...byService(job).flatMap((own) => [
-      ...firstWorkOf(own),
-      (own.some(isWork) && own[own.findLastIndex(isWork) + 1]) || own.at(-1),
-    ]),
-  ];
-  return [...new Set(chosen)].flatMap((unit) => (unit && canKill(unit.last.from) ? at(normal, 'kill', unit.last) : []));
 }

@@ -4,7 +4,7 @@
  */
 import type { Experiment, ExperimentCall } from '../recording/experiment-events.ts';
 import { columnOf, type Difference } from './differences.ts';
-import { placeOf, tableOf } from './encode.ts';
+import { placeOf, placeUsedBy } from './encode.ts';
 import { isJobRow, type Judgement } from './judge.ts';
 import { LATE_MS_MAX } from './late-jobs.ts';
 import type { NormalOutcome, Setting } from './normal-outcome.ts';
@@ -25,8 +25,6 @@ type Caller = {
   /** The services that it calls and that could push work to it. */
   upstreams: Set<string>;
 };
-
-export const placeUsedBy = (call: ExperimentCall): string => placeOf({ store: call.to, table: tableOf(call) });
 
 /** Sees every call of the project, in the smoke test and in the experiments. */
 export class WorkerWatch {

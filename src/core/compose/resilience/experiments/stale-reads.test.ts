@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import type { Row } from '#protocol/store-changes.ts';
 import { at, call, Notes, updated } from './experiments.testing.ts';
-import { cacheCutsOf, cacheHoldsOf } from './points.ts';
+import { cacheCutsOf, cacheHoldsOf } from './cache-points.ts';
 
 const cache = (command: string) => call(command, { to: 'redis', connection: 1 });
 const [update, set] = [call('UPDATE posts'), cache('SETEX')];

@@ -1,0 +1,58 @@
+/** Chooses the calls of a write at which its services are killed. Pure. */
+import type { Action } from '../recording/experiment-events.ts';
+import { tableOf } from './encode.ts';
+import type { NormalOutcome, UsualCall } from './normal-outcome.ts';
+import { at, createsKey, matters, setsExpiry, unitsOf, type Unit } from './points.ts';
+
+/** An outbox, a broker, and the first place of the job itself. */
+const RELAYED_PLACES_MAX = 3;
+
+const mayOnlyCache = (call: UsualCall): boolean =>
+  setsExpiry(call) || /^(?:DEL|UNLINK|SET|SETEX|INCR)$/.test(call.command ?? '');
+
+/** The request's first call that ends the life of a key which it may have created: an expiry, or the release of a lock. */
+function keyEndOf(normal: NormalOutcome): Unit | undefined {
+  const units = unitsOf(normal).filter(({ last }) => !last.isJob && normal.setting.keyStores.includes(last.to));
+  const releases = ({ command }: UsualCall): boolean => /^(?:H?DEL|UNLINK|SREM|EVAL|EVALSHA)$/.test(command ?? '');
+  const created = units.findIndex(({ last }) => createsKey(last));
+  return units.find(({ last }, index) => created >= 0 && index > created && (setsExpiry(last) || releases(last)));
+}
+
+/**
+ * A restart takes seconds, so a service is killed only at a few calls: after the request's first step, which may take a lock,
+ * after its first one that stays, before it ends a key, before its job's first write, and before the job is acknowledged.
+ * That is the first call to its queue after its work; later ones wait for the next job. A worker may first relay the job from
+ * an outbox to a queue, so it is then also killed before it writes to the next places.
+ */
+export function killsOf(normal: NormalOutcome, canKill: (service: string) => boolean): Action[] {
+  const units = unitsOf(normal).filter((unit) => matters(normal, unit));
+  const { job = [], request = [] } = Object.groupBy(units, ({ last }) => (last.isJob ? 'job' : 'request'));
+  const byService = (some: Unit[]): Unit[][] => [...Map.groupBy(some, ({ last }) => last.from).values()];
+  const stays = ({ calls }: Unit): boolean =>
+    calls.some((call) => normal.effect.some(({ table }) => table === tableOf(call)));
+  // An earlier statement on that table may have matched no row.
+  const isShown = ({ calls }: Unit): boolean =>
+    calls.some(({ command }) =>
+      normal.effect.some(({ op, table }) => `${op} ${table}`.toLowerCase() === command?.toLowerCase()),
+    );
+  const isWork = ({ last }: Unit): boolean => !normal.isQueue(last.to);
+  const mayRelay = ({ last: { to, isHttp } }: Unit): boolean =>
+    (normal.isQueue(to) || (normal.isUnreadable(to) && !isHttp)) &&
+    !request.some(({ last }) => last.to === to && !mayOnlyCache(last));
+  const placeIn = ({ calls: [first], last }: Unit): string => `${last.to} ${tableOf(first ?? last)}`;
+  const firstWorkOf = (own: Unit[]): Unit[] =>
+    [...Map.groupBy(own.filter(isWork), placeIn).values()]
+      .slice(0, own.some(mayRelay) ? RELAYED_PLACES_MAX : 1)
+      .flatMap((same) => same.slice(0, 1));
+  const chosen = [
+    ...[0, ...[stays, isShown].map((is) => Math.max(0, request.findIndex(is)))].flatMap((step) =>
+      byService(request.slice(step + 1)).map((own) => own[0]),
+    ),
+    keyEndOf(normal),
+    ...byService(job).flatMap((own) => [
+      ...firstWorkOf(own),
+      (own.some(isWork) && own[own.findLastIndex(isWork) + 1]) || own.at(-1),
+    ]),
+  ];
+  return [...new Set(chosen)].flatMap((unit) => (unit && canKill(unit.last.from) ? at(normal, 'kill', unit.last) : []));
+}
