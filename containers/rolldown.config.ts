@@ -25,6 +25,12 @@ export const httpAlone: Plugin = {
   },
 };
 
+/** Plugin that leaves out the Unicode tables for the hosts of web addresses. The MongoDB driver parses only its own scheme. */
+const withoutIdna: Plugin = {
+  name: 'without-idna',
+  load: { filter: { id: /node_modules[\\/]tr46[\\/]/ }, handler: () => '' },
+};
+
 /** The folder of the npm package that contains a module, relative to `root`; null for our own and virtual modules. */
 export function packageFolderOf(id: string, root: string): string | null {
   if (!path.isAbsolute(id)) return null;
@@ -53,7 +59,7 @@ export default defineConfig(
     platform: 'node' as const,
     // 200 kB of certificates, which mysql2 loads only for a named TLS profile. The store client names none.
     external: ['aws-ssl-profiles'],
-    plugins: [httpAlone, recordPackages(program)],
+    plugins: [httpAlone, withoutIdna, recordPackages(program)],
     output: {
       file: `out/containers/${program}.mjs`,
       format: 'esm' as const,
