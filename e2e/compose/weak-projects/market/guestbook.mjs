@@ -4,7 +4,7 @@ import { first, isFixed, lock, sql, transaction } from './database.mjs';
 /** A session in memory, which collects messages until a page shows them. */
 const messages = [];
 const redirect = (headers) => [303, {}, { location: '/guestbook', ...headers }];
-const inSession = (text) => (messages.push(text), redirect());
+const inSession = (text) => (messages.push(text), redirect({ location: '/guestbook/home' }));
 const inCookie = (text) => redirect({ 'set-cookie': `flash=${text}` });
 const page = (content) => [200, `<h1>Guestbook</h1><p>${content}</p>`, { 'content-type': 'text/html' }];
 
@@ -13,6 +13,7 @@ export const guestbookRoutes = {
     const { rows } = await sql('select name from signatures');
     return [200, { rows, messages: messages.splice(0), flash: /flash=(\w+)/.exec(cookie)?.[1], now: Date.now() }];
   },
+  'GET /guestbook/home': () => redirect(),
   'POST /guestbook/sign': ({ name }) =>
     sql('insert into signatures (name) values ($1)', name).then(
       () => inSession('Signed'),

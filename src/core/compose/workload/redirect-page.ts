@@ -5,6 +5,8 @@ import type { HttpResponse } from '../resilience/recording/response-classifier.t
 import { isLogout } from './har-requests.ts';
 import { cookiesOf } from './response-values.ts';
 
+const REDIRECTS_MAX = 5;
+
 const linesOf = ({ headers }: RequestSpec, wanted: string): string[] =>
   Object.entries(headers).flatMap(([name, lines]) => (name.toLowerCase() === wanted ? lines : []));
 
@@ -30,6 +32,19 @@ export function pageRequestOf(form: RequestSpec, response: HttpResponse): Reques
   const headers = Object.entries(form.headers).filter(([name]) => !/^content-/i.test(name));
   const page = { method: 'GET', address: origin + url.pathname + url.search, headers: Object.fromEntries(headers) };
   return withCookies({ ...page, body: null, source: 'har' }, cookiesOf(response));
+}
+
+/** The body of the page on which a browser ends after this redirect. Null if it does not load. */
+export async function followRedirects(
+  request: RequestSpec,
+  response: HttpResponse,
+  fetch: (request: RequestSpec) => Promise<HttpResponse | null>,
+  left = REDIRECTS_MAX,
+): Promise<string | null> {
+  const next = left > 0 ? pageRequestOf(request, response) : null;
+  const page = next && (await fetch(next));
+  if (!next || !page) return null;
+  return page.status < 300 ? page.body : followRedirects(next, page, fetch, left - 1);
 }
 
 /** Empty unless the body is markup. Several frameworks call a bare word `text/html` too. */

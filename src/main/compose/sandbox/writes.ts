@@ -8,7 +8,7 @@ import { markOf } from '#core/compose/resilience/recording/reading.ts';
 import { compareResponse, type HttpResponse } from '#core/compose/resilience/recording/response-classifier.ts';
 import { flashMessageOf, pageMessageOf } from '#core/compose/workload/flash-message.ts';
 import type { Captured } from '#core/compose/workload/learned-requests.ts';
-import { pageOf, pageRequestOf } from '#core/compose/workload/redirect-page.ts';
+import { followRedirects, pageOf } from '#core/compose/workload/redirect-page.ts';
 import { ProjectRequest } from '../resilience/project-request.ts';
 import type { ResilienceOptions } from '../resilience/run-resilience.ts';
 import type { FreshCopy, Prepared, Renew } from './fresh-copies.ts';
@@ -211,11 +211,10 @@ export class Writes {
     if (response.status < 300)
       return this.#pageMessageOf(parent, successes.some(pageOf) ? (response.body ?? '') : pageOf(response));
     const location = String(response.headers['location'] ?? '');
-    const load = async (headers: HttpResponse['headers']): Promise<string | null> => {
-      const spec = pageRequestOf(request.spec, { ...response, headers });
-      const page = spec && (await this.fetch(new ProjectRequest(spec, request.target, [])));
-      return page && page.status < 300 ? page.body : null;
-    };
+    const load = (headers: HttpResponse['headers']): Promise<string | null> =>
+      followRedirects(request.spec, { ...response, headers }, (spec) =>
+        this.fetch(new ProjectRequest(spec, request.target, [])),
+      );
     // A message in a cookie would show again.
     const [page, again] = [await load(response.headers), await load({ location })];
     return page === null || again === null ? [] : flashMessageOf(location, page, again);
