@@ -28,6 +28,14 @@ async function enrol(run) {
   return [201];
 }
 
+/** The second statement has a generated alias, and so another text each time. */
+async function issueCards(run) {
+  const alias = randomUUID().replaceAll(/[\d-]/g, 'x');
+  await run(`insert into club_cards (name) values ('Ann')`);
+  await run(`insert into club_cards as ${alias} (name) values ('Guest')`);
+  return [201];
+}
+
 export const clubRoutes = {
   'POST /club/login'() {
     const cookie = `sid=${randomUUID()}`;
@@ -44,6 +52,7 @@ export const clubRoutes = {
     }),
   ),
   'POST /club/members': form(() => (isFixed ? transaction(enrol) : enrol(sql))),
+  'POST /club/cards': form(() => (isFixed ? transaction(issueCards) : issueCards(sql))),
   // Correct in both: a name that is taken gets a random number.
   'POST /club/teams': form(async () => {
     const add = (slug) => sql('insert into club_teams (slug) values ($1) on conflict do nothing', slug);

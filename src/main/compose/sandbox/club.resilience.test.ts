@@ -11,9 +11,11 @@ test('finds each defect, and clears its fix', { tags: ['slow', 'postgres'], time
     'POST /club/fees twice',
     'POST /club/members cut',
     'POST /club/members kill',
+    'POST /club/cards cut',
+    'POST /club/cards kill',
   ]);
   expect(checksIn(report, 'fine')).toContain('POST /club/teams twice');
   vi.stubEnv('FIXED', '1');
   const retest = await run();
-  expect([checksIn(retest, 'weak'), checksIn(retest, 'unclear'), retest.fixed.length]).toEqual([[], [], 3]);
+  expect([checksIn(retest, 'weak'), checksIn(retest, 'unclear'), retest.fixed.length]).toEqual([[], [], 5]);
 });

@@ -4,6 +4,7 @@ import type { GatedCall, GateEvent, GateVerdict } from '#protocol/call-gate.ts';
 import { HOST } from '#core/compose/resilience/edge.ts';
 import { callKey, isWrite } from '#core/compose/resilience/experiments/normal-outcome.ts';
 import { WorkerWatch } from '#core/compose/resilience/experiments/slow-workers.ts';
+import { VaryingStatements } from '#core/compose/resilience/experiments/varying-statements.ts';
 import type { ExperimentCall } from '#core/compose/resilience/recording/experiment-events.ts';
 import type { ProjectSession } from '../project/project-session.ts';
 import type { Tap } from '../tap/tap.ts';
@@ -50,6 +51,7 @@ export class Gates {
   /** The writes that a service has made while it served no request, by `callKey`. */
   readonly jobs = new Map<string, ExperimentCall>();
   readonly workers = new WorkerWatch();
+  readonly varying = new VaryingStatements();
   readonly replication: Replication;
   readonly #session: ProjectSession;
   readonly #poolers: Poolers;
@@ -163,6 +165,7 @@ export class Gates {
     if (this.#poolers.storeBehind(seen.call.from) === seen.call.to) return send('pass');
     seen.call.to = this.#poolers.storeBehind(seen.call.to) ?? seen.call.to;
     Object.assign(seen.call, this.catalog.resolve(seen.call, event.call.joins));
+    seen.call.name = this.varying.nameOf(seen.call);
     if (seen.call.isJob && role === 'write') this.jobs.set(callKey(seen.call), seen.call);
     this.workers.add(seen.call, Date.now());
     const isBackground = this.background.has(callKey(seen.call));

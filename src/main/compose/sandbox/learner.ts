@@ -23,6 +23,7 @@ import {
   timersBeside,
   timersIn,
 } from '#core/compose/resilience/experiments/stray-calls.ts';
+import { varyingCallsOf } from '#core/compose/resilience/experiments/varying-statements.ts';
 import { changesOf, listOf } from '#core/compose/resilience/experiments/write-results.ts';
 import { message, type ResilienceMessage } from '#core/compose/resilience/message.ts';
 import type {
@@ -105,6 +106,7 @@ export class Learner {
     if (await this.#tester.workers.find()) return this.learn(write);
     if (this.#areUneven(first, second)) return this.#learn(write, drained);
     const normal = new NormalOutcome(experiments.setting, [first, second], [idle]);
+    if (this.#addVarying(normal)) return this.#learn(write, drained);
     // The job of a rare schedule has fallen into the first repeat by chance.
     const lacksJob = unservedIn(alone, second).some(({ isJob }) => isJob);
     if (mayBeLate && lacksJob && first.lateMs > POLL_PERIOD_MS && second.lateMs <= POLL_PERIOD_MS)
@@ -141,6 +143,12 @@ export class Learner {
     const count = (this.#uneven.get(first.write) ?? 0) + 1;
     this.#uneven.set(first.write, count);
     return count <= UNEVEN_MAX;
+  }
+
+  #addVarying(normal: NormalOutcome): boolean {
+    const { gates, late } = this.#context.bench;
+    const usual = [...normal.calls, ...this.#usualWrites].map(callKey);
+    return gates.varying.add(varyingCallsOf(normal), new Set([...usual, ...gates.background, ...late.polls.keys()]));
   }
 
   /** From now on, learning the write waits for these calls. */

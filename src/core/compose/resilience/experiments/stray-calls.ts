@@ -88,18 +88,6 @@ export function hasRespelledCall(
   return edgesOnlyIn(second, first).some((edge) => dropped.includes(edge));
 }
 
-/** The commands that change a compared table with another text in each repeat. No fault can be aimed at them. */
-export function varyingCommandsOf({ repeats: [first, second], calls, effect }: NormalOutcome): string[] {
-  const varies = (call: ExperimentCall): boolean => {
-    const earlier = first?.calls.filter(({ command }) => command === call.command) ?? [];
-    return earlier.length > 0 && earlier.every((one) => callKey(one) !== callKey(call));
-  };
-  return (second?.calls ?? [])
-    .filter((call) => call.write && effect.some(({ table }) => table === tableOf(call)))
-    .filter((call) => calls.every(({ command }) => command !== call.command) && varies(call))
-    .flatMap(({ command }) => command ?? []);
-}
-
 /** The tables that the request writes itself. Its job may poll them, so nothing there is taken for a timer. */
 export const ownTablesOf = ({ calls }: Experiment): Set<string> =>
   new Set(calls.filter((call) => isWrite(call) && !call.isJob).map(tableOf));

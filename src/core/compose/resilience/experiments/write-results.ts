@@ -12,7 +12,7 @@ import { isWrite, type NormalOutcome } from './normal-outcome.ts';
 import { comparesReads, isRace, meetsOutcome } from './points.ts';
 import { remedyOf } from './remedy.ts';
 import { readsShowing } from './stale-reads.ts';
-import { varyingCommandsOf } from './stray-calls.ts';
+import { varyingCallsOf } from './varying-statements.ts';
 import {
   familyOf,
   isSameCause,
@@ -160,7 +160,7 @@ function cellOf(experiments: Experiments, check: Check): WriteCell | null {
   const plans = [...Map.groupBy(own, planKey).values()];
   const unmet = plans.flatMap((same) => (same.some(({ isInForce }) => isInForce) ? [] : same.slice(0, 1)));
   const normal = experiments.normalOf(write);
-  const varying = listOf(varyingCommandsOf(normal));
+  const varying = listOf(varyingCallsOf(normal).flatMap(({ command }) => command ?? []));
   if (varying) return cell('unclear', message('resilience.write.varying', { names: varying }));
   if (plans.length === 0) return cell('none', message(`resilience.write.none.${fault}`));
   if (unmet.length === plans.length)
