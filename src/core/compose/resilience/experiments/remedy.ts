@@ -5,7 +5,7 @@ import type { Experiments } from './experiments.ts';
 import { goesOnWithoutRead } from './failed-reads.ts';
 import { isOtherState, isSurplus, unservedIn } from './judge.ts';
 import { lastingCallIn } from './lasting-calls.ts';
-import { callKey, isWrite } from './normal-outcome.ts';
+import { callKey, isWrite, type NormalOutcome } from './normal-outcome.ts';
 import { endsTransaction, isRace } from './points.ts';
 import type { Cause, WriteWeakness } from './write-row.ts';
 
@@ -46,12 +46,25 @@ function missesOnlyDoubt(experiments: Experiments, { write, action }: Experiment
   );
 }
 
+/** Whether only new rows are too many, in tables that one of the writes clears when it deletes a row of another. */
+function leavesOrphan(experiments: Experiments, { sent }: Experiment, differences: Sighting['differences']): boolean {
+  const tables = new Set(differences.map(({ table }) => table));
+  const cascades = ({ effect, calls }: NormalOutcome): boolean =>
+    effect.some(({ op, table }) => op === 'delete' && !tables.has(table)) &&
+    calls.some((call) => /^delete /i.test(call.command ?? '') && tables.has(tableOf(call))) &&
+    effect.every(({ op, table }) => op !== 'insert' || !tables.has(table));
+  return (
+    differences.every(({ op, type }) => op === 'insert' && type === 'extra') &&
+    sent.some((one) => cascades(experiments.normalOf(one)))
+  );
+}
+
 function raceRemedyOf(experiments: Experiments, experiment: Experiment, { requests, differences }: Sighting): string {
   const { write, sent, action } = experiment;
   const normal = experiments.normalOf(write);
   if (action?.type === 'overlap') return action.type;
   if (action?.isAtOnce || normal.setting.keyStores.includes(action?.point.to ?? '')) return 'atomic';
-  if (requests.length > 1) return 'pair';
+  if (requests.length > 1) return leavesOrphan(experiments, experiment, differences) ? 'orphan' : 'pair';
   if (action?.awaitsJobs && differences.every(({ type }) => type === 'missing')) return 'cursor';
   if (experiments.isSingleUse(write) && differences.length === 0) return 'update';
   // Neither saw the other's row, which no constraint prevents.

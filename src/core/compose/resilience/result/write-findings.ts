@@ -17,16 +17,25 @@ const [REQUESTS_NAMED_MAX, WHENS_MAX] = [6, 3];
 const rankOf = ({ kind, isShared, loser }: WriteWeakness): number =>
   3 * Number(isShared === true) + (loser ? 2 : Number(kind === 'partial-write'));
 
+const advises = ({ remedy }: Sighting, ...names: string[]): boolean =>
+  names.some((name) => remedy.text === `resilience.write.fix.${name}`);
+
+/** MongoDB has no locking read. Only its commands are spelled like this. */
+const locksDocument = (one: Sighting): boolean =>
+  advises(one, 'count', 'update', 'apart', 'pair', 'orphan') &&
+  /^(?:insert|update|delete|findAndModify|bulkWrite|commitTransaction)\b/.test(String(one.when.values?.['command']));
+
 const waiterOf = ({ requests, trigger }: Sighting): string | undefined =>
   requests.at(trigger === 'stale-edit' ? -1 : 0);
 
 const windowOf = (one: Sighting): string =>
   JSON.stringify([one.kind, waiterOf(one), edgeText(one.edge), one.when.values?.['command']]);
 
-/** A write that waits at one call loses to several others, or to its own job, and one change keeps them all out. */
+/** A write that waits at one call loses to several others, or to its own job, and one change keeps them all out. A unique constraint stops no deletion. */
 const isSameWindow = (a: Sighting, b: Sighting): boolean =>
   a.kind === 'race' &&
   windowOf(a) === windowOf(b) &&
+  !['duplicate', 'orphan'].every((name) => advises(a, name) || advises(b, name)) &&
   (String(a.places) === String(b.places) || a.places.some((place) => b.places.includes(place)));
 
 /** A client that sends a single call again does so for every write. A whole transaction is retried by the write's own code. */
@@ -46,7 +55,7 @@ const givesUp = ({ kind, when, trigger }: Sighting): boolean =>
   (kind === 'false-success' || kind === 'lost-work') && !trigger && when.text === 'resilience.write.when.cut-always';
 
 /** A saga that undoes only the steps that it knows to have succeeded does so for every write. */
-const ignoresDoubt = ({ remedy }: Sighting): boolean => remedy.text === 'resilience.write.fix.doubt';
+const ignoresDoubt = (one: Sighting): boolean => advises(one, 'doubt');
 
 const isSameClient = (a: Sighting, b: Sighting): boolean =>
   [isResent, ignoresCommit, givesUp, ignoresDoubt].some((has) => has(a) && has(b)) &&
@@ -90,7 +99,7 @@ const isSameCounter = (a: Sighting, b: Sighting): boolean => countersOf(a).some(
 const failsHalfway = (race: Sighting, earlier: Sighting): boolean =>
   earlier.kind === 'partial-write' && earlier.requests[0] === race.loser;
 
-const isUnstored = ({ remedy }: Sighting): boolean => remedy.text === 'resilience.write.fix.afterwards';
+const isUnstored = (one: Sighting): boolean => advises(one, 'afterwards');
 
 /**
  * Work that waits in memory is lost whether the request fails before it, or the work fails itself. Its first call may come before
@@ -167,7 +176,7 @@ export function writeFindingsOf(rows: readonly WriteRow[] = []): Finding[] {
         .flatMap(([one]) => one?.when ?? []),
       log,
       logNotes: [],
-      fix: [remedy],
+      fix: [remedy, ...(locksDocument(group[0]) ? [message('resilience.write.fix.document-lock')] : [])],
       settings: [],
       moreSettings: [],
       strips: [],

@@ -133,6 +133,16 @@ export const writeRemedies: Record<ResilienceMessage['text'], Text> = {
     'Chaque requête modifie une autre ligne, donc aucune n’attend l’autre. Verrouillez d’abord une ligne commune, comme leur parent (SELECT … FOR UPDATE), ou ajoutez une contrainte d’unicité.',
     'Cada petición cambia una fila distinta, así que ninguna espera a la otra. Bloquee primero una fila común, como la principal (SELECT … FOR UPDATE), o añada una restricción de unicidad.',
   ],
+  'resilience.write.fix.orphan': [
+    'One request adds a row to a record that the other deletes. Add a foreign key, or lock that record in both before anything else (SELECT … FOR UPDATE).',
+    'Une requête ajoute une ligne à un enregistrement que l’autre supprime. Ajoutez une clé étrangère, ou verrouillez d’abord cet enregistrement dans les deux (SELECT … FOR UPDATE).',
+    'Una petición añade una fila a un registro que la otra elimina. Añada una clave foránea, o bloquee primero ese registro en ambas (SELECT … FOR UPDATE).',
+  ],
+  'resilience.write.fix.document-lock': [
+    'In MongoDB, take that lock by changing the document ($inc) at the start of withTransaction, which needs a replica set.',
+    'Dans MongoDB, prenez ce verrou en modifiant le document ($inc) au début de withTransaction, ce qui exige un replica set.',
+    'En MongoDB, tome ese bloqueo modificando el documento ($inc) al inicio de withTransaction, lo que requiere un replica set.',
+  ],
   'resilience.write.fix.pair': [
     'The first request acts on what it read before the other changed it. Lock that row in both (SELECT … FOR UPDATE), or make the write conditional on it.',
     'La première requête agit d’après ce qu’elle a lu avant que l’autre ne le modifie. Verrouillez cette ligne dans les deux (SELECT … FOR UPDATE), ou conditionnez l’écriture à son état.',
