@@ -126,3 +126,8 @@ test('a known user logs in with an address at any domain', async () => {
   const users = usersOf([at('bob', BOB), at('ada', ADA), vote(bearer(ADA))]);
   expect((await linesOf(users?.[0]?.copies[0]))[0]).toContain('bob@acme.test');
 });
+
+test('a user who has only signed up logs in as the seeded one did', async () => {
+  const users = usersOf([logIn('ada', ok({ access: ADA })), signUp('bob', ok({ access: BOB })), vote(bearer(ADA))]);
+  expect((await linesOf(users?.[0]?.copies[0]))[0]).toBe('/login {"email":"bob@example.org","password":"bob-secret"}');
+});

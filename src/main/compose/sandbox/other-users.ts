@@ -94,17 +94,29 @@ function newUserOf(history: History, { signUp, login }: Account, repeated: reado
 /** Each logs in through the form of `login`, whose response shows where the write's token comes from. */
 function loggedInUsersOf(history: History, login: Noted, repeated: readonly Noted[]): OtherUser[] {
   const all = [...history.keys()];
-  const others = new Map(all.filter(entersPassword).map((one) => [nameIn(one), one]));
+  // A sign-up may begin a session by itself, so that its user never logs in.
+  const signUps = all.filter(
+    (one) =>
+      createsAccount(one) &&
+      passwordsIn(one.captured).length > 0 &&
+      !all.some((other) => entersPassword(other) && isLoginOf(one, other)),
+  );
+  const others = new Map([...all.filter(entersPassword), ...signUps].map((one) => [nameIn(one), one]));
   others.delete(nameIn(login));
   const secretsOf = (one: Noted): BodyField[] => [...nameFieldOf(plainStep(one)), ...passwordsIn(one.captured)];
-  return [...others.values()].slice(0, KNOWN_USERS_MAX).map((other) => {
-    const valueOf = ({ name, value }: BodyField): string =>
-      fieldsIn(other.captured).find((field) => field.name === name)?.value ?? value;
-    const body = replaceFields(login.captured.body, secretsOf(login), valueOf);
-    const entering = asWrite({ ...login, captured: { ...login.captured, body } });
-    const steps = stepsOf(all.with(all.indexOf(login), entering), [entering, ...repeated]);
-    return { copies: [freshCopyOf(history, steps)], isNew: false };
-  });
+  const isNamedIn = (other: Noted): boolean =>
+    nameFieldOf(plainStep(login)).every(({ name }) => fieldsIn(other.captured).some((field) => field.name === name));
+  return [...others.values()]
+    .filter(isNamedIn)
+    .slice(0, KNOWN_USERS_MAX)
+    .map((other) => {
+      const valueOf = ({ name, value }: BodyField): string =>
+        fieldsIn(other.captured).find((field) => field.name === name)?.value ?? value;
+      const body = replaceFields(login.captured.body, secretsOf(login), valueOf);
+      const entering = asWrite({ ...login, captured: { ...login.captured, body } });
+      const steps = stepsOf(all.with(all.indexOf(login), entering), [entering, ...repeated]);
+      return { copies: [freshCopyOf(history, steps)], isNew: false };
+    });
 }
 
 /** The write after its user has logged in once more. The steps begin without cookies, so that the first session stays valid. */
