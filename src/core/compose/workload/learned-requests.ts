@@ -81,7 +81,7 @@ const isLoginPath = (path: string): boolean => LOGIN.test(path) || LOGIN_PATH.te
 const leadsToLogin = (location: string): boolean => isLoginPath(URL.parse(location, 'http://host')?.pathname ?? '');
 /** Anywhere but at a login, a `pass` may be a ticket. */
 const isPassword = (name: string, exchange: Captured): boolean =>
-  PASSWORD.test(name) || (/^_?pass$/i.test(name) && isLoginPath(pathOf(exchange)));
+  PASSWORD.test(name) || (/^_?pass$/i.test(name) && namesLogin(exchange));
 export const passwordsIn = (exchange: Captured): BodyField[] =>
   fieldsIn(exchange).filter(({ name, value }) => isPassword(name, exchange) && value !== '');
 
