@@ -25,6 +25,11 @@ export const guestbookRoutes = {
       () => page(`Thank you<li>${name}</li>`),
       () => page(isFixed ? 'Please try again' : 'Thank you<li>No greetings yet</li>'),
     ),
+  'POST /guestbook/wish': ({ name }) =>
+    sql('insert into signatures (name) values ($1)', name).then(
+      () => [200, { message: 'Wish noted' }],
+      () => [200, { message: isFixed ? 'Please try again' : 'Wish noted, thanks' }],
+    ),
   'POST /guestbook/pin': () =>
     transaction(async (run) => {
       const { pins } = await first(run(`select pins from pinboards ${lock}`));

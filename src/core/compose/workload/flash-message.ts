@@ -1,7 +1,7 @@
 /** A form may get the same status, or the same redirect, after a success and after a failure. Only its message differs. Pure. */
 
 /** Texts, attributes, and the strings of embedded JSON. A word with a digit may be a time, an id or a token. */
-const piecesOf = (text: string): string[] =>
+export const piecesOf = (text: string): string[] =>
   text.split(/[<>"&\n]/).map((piece) => piece.trim().replaceAll(/\S+/g, (word) => (/\d/.test(word) ? '0' : word)));
 
 /** A form that is shown again keeps its input, which is no message. */

@@ -7,6 +7,8 @@ import type { Writes } from './writes.ts';
 type Attempt = (plan: ExperimentPlan) => Promise<Experiment>;
 
 export class FormFailures {
+  /** The writes that have failed with a status of 2xx. */
+  readonly disguised = new Set<number>();
   readonly #writes: Pick<Writes, 'messages'>;
   readonly #attempt: Attempt;
   /** By state and write, its message without a fault. */
@@ -40,6 +42,7 @@ export class FormFailures {
       const claimsSuccess =
         kept.length > 0 && (Number(response.status) < 300 || (plan.sent.length === 1 && kept.length === own.length));
       const hasFailed = !claimsSuccess && unusual[index]?.some((piece) => shown.includes(piece));
+      if (hasFailed && Number(response.status) < 300) this.disguised.add(plan.sent[index] ?? plan.write);
       return hasFailed ? { ...response, isAcknowledged: false } : response;
     });
     return { ...suspect, responses };

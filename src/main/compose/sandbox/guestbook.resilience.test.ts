@@ -8,6 +8,7 @@ const CHECKS = [
   'POST /guestbook/like twice',
   'POST /guestbook/pin pair',
   'POST /guestbook/greet cut',
+  'POST /guestbook/wish cut',
 ];
 
 test('only the usual message acknowledges', { tags: ['slow', 'postgres'], timeout: RUN_LIMIT_MS }, async () => {

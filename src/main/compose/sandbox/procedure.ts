@@ -1,5 +1,6 @@
 /** The order of a sandbox's experiments. The quick faults come first, so that most findings come early. */
 import { messageOf } from '#protocol/errors.ts';
+import { requestsOf } from '#core/compose/resilience/experiments/conditions.ts';
 import { errorStatusPlansOf, ignoredStatusesOf } from '#core/compose/resilience/experiments/error-statuses.ts';
 import { checkCutOf, readCutsOf, repeatedReadCutOf } from '#core/compose/resilience/experiments/failed-reads.ts';
 import { mayFollow, type TimedCall } from '#core/compose/resilience/experiments/late-jobs.ts';
@@ -87,6 +88,8 @@ export class Procedure {
     for (const names of unpreparedPairsOf(experiments)) this.#note(message('resilience.write.unprepared', names));
     const locked = listOf([...this.#races.sessions.hidden]);
     if (locked) this.#note(message('resilience.write.one-session', { names: locked }));
+    const disguised = requestsOf(experiments, { sent: [...this.#tester.forms.disguised] }).join(', ');
+    if (disguised) this.#note(message('resilience.write.disguised', { names: disguised }));
     const request = failingInRaces(experiments).join(', ');
     if (request) this.#note(message('resilience.write.failing', { request }));
     const ordered = orderedDeliveriesOf(experiments).join(', ');

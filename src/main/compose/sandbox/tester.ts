@@ -58,6 +58,7 @@ export type Context = {
 
 export class Tester {
   readonly workers: StoppedWorkers;
+  readonly forms: FormFailures;
   readonly #context: Context;
   /** The wrong outcomes that are confirmed. */
   #confirmed: { write: number; check: string; cause: Cause }[] = [];
@@ -73,12 +74,11 @@ export class Tester {
   readonly #lockPolls = new Map<string, Set<string>>();
   /** The plans in which the application closes its connection in place of a rollback. */
   readonly #closing = new Set<string>();
-  readonly #forms: FormFailures;
   #slowestRecoveryMs = 0;
 
   constructor(context: Context) {
     [this.#context, this.workers] = [context, new StoppedWorkers(context)];
-    this.#forms = new FormFailures(context.bench.writes, (plan) =>
+    this.forms = new FormFailures(context.bench.writes, (plan) =>
       this.attempt(plan, () => this.#jobsMs(plan), this.#jobsMs(plan)),
     );
   }
@@ -202,7 +202,7 @@ export class Tester {
     if ((isInterruption(plan) || isRace(plan)) && experiments.causesOf(attempt).length > 0) {
       // The plain repeat that has found the connection closed has also replaced the form's message.
       if (this.#closing.has(planKey(plan))) await this.attempt(plan, () => 0, waitsMs);
-      attempt = await this.#forms.correct(plan, attempt);
+      attempt = await this.forms.correct(plan, attempt);
     }
     // A second delivery that has lost its session says nothing about the first.
     const isRefused = endsProcess(attempt) && attempt.responses[1]?.isAcknowledged === false;

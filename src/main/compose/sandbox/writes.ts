@@ -9,6 +9,7 @@ import { compareResponse, type HttpResponse } from '#core/compose/resilience/rec
 import { flashMessageOf, pageMessageOf } from '#core/compose/workload/flash-message.ts';
 import type { Captured } from '#core/compose/workload/learned-requests.ts';
 import { followRedirects, pageOf } from '#core/compose/workload/redirect-page.ts';
+import { replacedMessageOf } from '#core/compose/workload/replaced-message.ts';
 import { ProjectRequest } from '../resilience/project-request.ts';
 import type { ResilienceOptions } from '../resilience/run-resilience.ts';
 import type { FreshCopy, Prepared, Renew } from './fresh-copies.ts';
@@ -207,9 +208,12 @@ export class Writes {
 
   async #messageOf(write: number, request: ProjectRequest, response: HttpResponse): Promise<string[]> {
     const { parent = write, successes = [] } = this.#entries[write] ?? {};
-    // A fatal error may replace the page with a bare sentence.
-    if (response.status < 300)
-      return this.#pageMessageOf(parent, successes.some(pageOf) ? (response.body ?? '') : pageOf(response));
+    if (response.status < 300) {
+      const replaced = this.#replacedMessageOf(parent, response);
+      // A fatal error may replace the page with a bare sentence.
+      const page = successes.some(pageOf) ? (response.body ?? '') : pageOf(response);
+      return replaced.length > 0 ? replaced : this.#pageMessageOf(parent, page);
+    }
     const location = String(response.headers['location'] ?? '');
     const load = (headers: HttpResponse['headers']): Promise<string | null> =>
       followRedirects(request.spec, { ...response, headers }, (spec) =>
@@ -218,6 +222,15 @@ export class Writes {
     // A message in a cookie would show again.
     const [page, again] = [await load(response.headers), await load({ location })];
     return page === null || again === null ? [] : flashMessageOf(location, page, again);
+  }
+
+  /** The sender of a webhook reads only the status, and 202 promises the work in any words. */
+  #replacedMessageOf(write: number, { status, body }: HttpResponse): string[] {
+    const { original, hasIdentity } = this.learned[write] ?? {};
+    if (!original || hasIdentity || status === 202) return [];
+    const { address, body: sent } = original.request.spec;
+    const request = `${address}&${Buffer.from(sent ?? '', 'base64').toString()}`;
+    return replacedMessageOf(body ?? '', original.response.body ?? '', request);
   }
 
   /** What the reads show now, such as an empty cart, is data and no message. */

@@ -5,7 +5,7 @@ import { decisiveReadsOf } from './failed-reads.ts';
 import { isRace } from './points.ts';
 import type { Conditions, Coverage } from './write-row.ts';
 
-export const requestsOf = (experiments: Experiments, { sent }: Experiment): string[] => [
+export const requestsOf = (experiments: Experiments, { sent }: Pick<Experiment, 'sent'>): string[] => [
   ...new Set(sent.map((write) => experiments.setting.writes[experiments.parentOf(write)]?.request ?? '')),
 ];
 

@@ -23,7 +23,7 @@ const FORGOTTEN_QUERY = /^\s*\{\s*"errors".{0,200}Persisted_?Query_?Not_?Found/i
 const ENTITIES: Record<string, string> = { amp: '&', lt: '<', gt: '>', quot: '"', apos: "'", nbsp: ' ' };
 
 /** Text without the escapes of JSON, HTML and URLs, and without white space, which people do not copy exactly. */
-const plain = (text: string): string =>
+export const plain = (text: string): string =>
   text
     .replaceAll(/\\u([\da-f]{4})|&#x([\da-f]{1,5});/gi, (_, json?: string, html?: string) =>
       String.fromCodePoint(Number.parseInt(json ?? html ?? '', 16)),
