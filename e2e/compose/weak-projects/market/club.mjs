@@ -13,7 +13,7 @@ const inSession =
     session.turn = response.catch(() => undefined);
     return response;
   };
-const form = (route) => inSession((body, { csrf }) => (body.csrf === csrf ? route(body) : [403]));
+const form = (route) => inSession((body, session) => (body.csrf === session.csrf ? route(body, session) : [403]));
 
 /** Lists the columns in any order, as a Perl client does. */
 function insert(run, table, row) {
@@ -37,9 +37,9 @@ async function issueCards(run) {
 }
 
 export const clubRoutes = {
-  'POST /club/login'() {
+  'POST /club/login'({ user }) {
     const cookie = `sid=${randomUUID()}`;
-    sessions.set(cookie, { csrf: randomUUID(), turn: Promise.resolve() });
+    sessions.set(cookie, { user, basket: 0, csrf: randomUUID(), turn: Promise.resolve() });
     return [200, {}, { 'set-cookie': cookie }];
   },
   'POST /club/logout': (_, __, { cookie }) => [sessions.delete(cookie) ? 200 : 401],
@@ -53,6 +53,34 @@ export const clubRoutes = {
   ),
   'POST /club/members': form(() => (isFixed ? transaction(enrol) : enrol(sql))),
   'POST /club/cards': form(() => (isFixed ? transaction(issueCards) : issueCards(sql))),
+  'POST /club/basket': form((_, session) => [200, { items: (session.basket += 1) }]),
+  'POST /club/checkout': form((_, session) =>
+    transaction(async (run) => {
+      const { basket } = session;
+      session.basket = 0;
+      const { stock } = await first(run(`select stock from club_shirts ${lock}`));
+      if (basket === 0 || basket > stock) return [409];
+      await run('update club_shirts set stock = stock - $1', basket);
+      return [201];
+    }),
+  ),
+  'POST /club/pupils': form((_, { user }) =>
+    transaction(async (run) => {
+      const { id, seats } = await first(run(`select * from club_courses ${lock}`));
+      if ((await run('select name from club_pupils')).rowCount >= seats) return [409];
+      const { rowCount } = await run('insert into club_pupils values ($1, $2) on conflict do nothing', id, user);
+      return [rowCount > 0 ? 201 : 409];
+    }),
+  ),
+  'POST /club/refund': form(() =>
+    transaction(async (run) => {
+      const { amount, state } = await first(run('select * from club_deposits for update'));
+      if (isFixed && state !== 'held') return [409];
+      await run(`update club_deposits set state = 'refunded'`);
+      await run('update club_fees set total = total - $1', amount);
+      return [200];
+    }),
+  ),
   // Correct in both: a name that is taken gets a random number.
   'POST /club/teams': form(async () => {
     const add = (slug) => sql('insert into club_teams (slug) values ($1) on conflict do nothing', slug);

@@ -35,6 +35,13 @@ export class CallLog {
     return later.toSorted((a, b) => a.atMs - b.atMs).map(({ call }) => call);
   }
 
+  /** The calls that a second write may have made while this one was held. A timer of another service is none. */
+  beside(held: SeenCall): ExperimentCall[] {
+    return this.since(held.atMs)
+      .filter((call) => !this.#bench.gates.background.has(callKey(call)) && call.role !== 'setup')
+      .filter(({ isJob, from }) => !isJob || held.call.isJob || from === held.call.from);
+  }
+
   /** The keys of the latest calls, if the same ones have come several times in a row with pauses. `sinceMs` is on the taps' clock. */
   loopSince(sinceMs: number): string[] {
     const rounds: string[][] = [];

@@ -19,3 +19,21 @@ test('finds each defect, and clears its fix', { tags: ['slow', 'postgres'], time
   const retest = await run();
   expect([checksIn(retest, 'weak'), checksIn(retest, 'unclear'), retest.fixed.length]).toEqual([[], [], 5]);
 });
+
+test.for([
+  ['two sessions compete for the last item', 'ann', ['POST /club/checkout pair']],
+  [
+    'two users compete for the last seat, and a refund comes again',
+    'bob,ann',
+    ['POST /club/pupils pair', 'POST /club/refund twice'],
+  ],
+] as const)('%s', { tags: ['slow', 'postgres'], timeout: RUN_LIMIT_MS }, async ([, users, checks]) => {
+  const club = openMarket('club-shop-smoke.mjs');
+  vi.stubEnv('USERS', users);
+  const run = () =>
+    club.test('--faults', 'twice,pair', ...checks.flatMap((one) => ['--write', one.replace(/ \w+$/, '')]));
+  expect(checksIn(await run(), 'weak')).toEqual(checks);
+  vi.stubEnv('FIXED', '1');
+  const retest = await run();
+  expect([checksIn(retest, 'weak'), retest.fixed.length]).toEqual([[], checks.length]);
+});

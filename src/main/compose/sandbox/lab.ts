@@ -275,7 +275,7 @@ class Trial {
 
   /** Holds the write at the action's call until `work` has ended, or waits for it. */
   async #during<Result>(write: number, work: () => Promise<Result>): Promise<[Response, Result]> {
-    const { gates, setting, signal, stores } = this.#bench;
+    const { setting, signal, stores } = this.#bench;
     const { sent, action } = this.#plan;
     const first = this.#send(write);
     const early = action?.isAtOnce ? work() : null;
@@ -305,8 +305,7 @@ class Trial {
       return isOver || isLockedOut || hasStalled(this.#bench, idleMs, heldMs);
     };
     while (held !== null && !this.#areBothHeld && !(await mayRelease())) await delay(POLL_MS, undefined, { signal });
-    const isOwn = (call: ExperimentCall): boolean => !gates.background.has(callKey(call)) && call.role !== 'setup';
-    const meanwhile = this.#log.since(held?.atMs ?? 0).filter(isOwn);
+    const meanwhile = held ? this.#log.beside(held) : [];
     this.#isInForce =
       held !== null &&
       (endedMs < Infinity || meanwhile.some(({ to }) => to === held.call.to || setting.stores.includes(to)));

@@ -119,12 +119,12 @@ function loggedInUsersOf(history: History, login: Noted, repeated: readonly Note
     });
 }
 
-/** The write after its user has logged in once more. The steps begin without cookies, so that the first session stays valid. */
-export function inNewSession(history: History, { noted }: Step): FreshCopy | null {
+/** The write after its user has logged in once more, and has sent the `repeated` ones. The steps begin without cookies, so that the first session stays valid. */
+export function inNewSession(history: History, { noted }: Step, repeated: readonly Noted[] = []): FreshCopy | null {
   const login = accountOf(history, noted)?.login;
   if (!login) return null;
   const [all, entering] = [[...history.keys()], asWrite(login)];
-  const steps = stepsOf(all.with(all.indexOf(login), entering), [entering, noted]).map((step) => {
+  const steps = stepsOf(all.with(all.indexOf(login), entering), [entering, ...repeated, noted]).map((step) => {
     const headers = step.captured.headers.filter(([name]) => name.toLowerCase() !== 'cookie');
     return { ...step, captured: { ...step.captured, headers } };
   });

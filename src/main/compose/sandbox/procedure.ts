@@ -19,6 +19,7 @@ import {
 import { mayRenewKey } from '#core/compose/resilience/experiments/renewed-keys.ts';
 import { lagsOf } from '#core/compose/resilience/experiments/replicas.ts';
 import { deletesAgain } from '#core/compose/resilience/experiments/second-deletions.ts';
+import { amountsMovedAgain, isDueOnce } from '#core/compose/resilience/experiments/second-transitions.ts';
 import {
   encryptedEdgesOf,
   failingInRaces,
@@ -86,7 +87,7 @@ export class Procedure {
     await replicas.stopSurplus();
     if (experiments.setting.faults.includes('pair')) await this.#checkPairs();
     for (const names of unpreparedPairsOf(experiments)) this.#note(message('resilience.write.unprepared', names));
-    const locked = listOf([...this.#races.sessions.hidden]);
+    const locked = listOf(this.#races.sessions.hidden);
     if (locked) this.#note(message('resilience.write.one-session', { names: locked }));
     const disguised = requestsOf(experiments, { sent: [...this.#tester.forms.disguised] }).join(', ');
     if (disguised) this.#note(message('resilience.write.disguised', { names: disguised }));
@@ -226,7 +227,7 @@ export class Procedure {
     for (const action of lagsOf(experiments.normalOf(write), bench.gates.replication.sets, bench.gates.background))
       await this.#tester.test({ write, sent: [write], action });
     if (experiments.hasIdentity(write)) await this.#deliverAgain(write);
-    else if (experiments.isDeletion(write)) await this.#deleteAgain(write);
+    else if (!bench.writes.freshCopyOf(write)) await this.#sendAgain(write);
     // A hold lets the job overtake too. The delay comes first, so that it names that cause.
     for (const action of delaysOf(experiments.normalOf(write)))
       await this.#tester.test({ write, sent: [write], action });
@@ -236,11 +237,19 @@ export class Procedure {
       await this.#tester.test({ write, sent: [write, write], action });
   }
 
-  async #deleteAgain(write: number): Promise<void> {
+  /** A deletion, or a change of state, must not move its amount a second time. */
+  async #sendAgain(write: number): Promise<void> {
     const { experiments, bench } = this.#context;
     const inTurn = await this.#tester.referOnce({ write, sent: [write, write] });
-    if (bench.writes.freshCopyOf(write) || !deletesAgain(experiments.normalOf(write), inTurn)) return;
+    const [normal, isDeletion] = [experiments.normalOf(write), experiments.isDeletion(write)];
+    const moved = amountsMovedAgain(normal, inTurn);
+    if (isDeletion ? !deletesAgain(normal, inTurn) : moved.length === 0) return;
     await this.#tester.refer({ write, sent: [write] });
+    const [rows, body] = [
+      await bench.stores.changes(),
+      atob(bench.writes.learned[write]?.original?.request.spec.body ?? ''),
+    ];
+    if (!isDeletion && !moved.some((one) => isDueOnce(one, rows, body))) return;
     const again = inState(this.#context, write, await bench.stores.save(), { isLate: true });
     await this.#tester.test({ write: again, sent: [again] });
   }

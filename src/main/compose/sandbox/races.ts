@@ -6,10 +6,11 @@ import { cacheHoldsOf, readHoldsOf } from '#core/compose/resilience/experiments/
 import { holdsAtOnceOf, holdsOf, isRace, overlapsOf } from '#core/compose/resilience/experiments/points.ts';
 import { readsShowing, showsSecond } from '#core/compose/resilience/experiments/stale-reads.ts';
 import type { Experiment } from '#core/compose/resilience/recording/experiment-events.ts';
+import { besideSibling } from './clients.ts';
 import { nearDuplicatesOf, stopsDuplicate } from './near-duplicates.ts';
 import { SessionLocks } from './session-locks.ts';
 import type { Context, Tester } from './tester.ts';
-import { besideSibling, raceClients, type Gap } from './two-clients.ts';
+import { raceClients, type Gap } from './two-clients.ts';
 import {
   asFollowUp,
   onOtherRecords,

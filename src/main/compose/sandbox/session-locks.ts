@@ -13,16 +13,21 @@ type Race = (...pair: Pair) => Promise<Experiment[] | null>;
 const reachIn = ({ isBlocked, isInForce }: Experiment): number => (isBlocked ? Number(isInForce) : 2);
 
 export class SessionLocks {
-  /** The writes of the races that a lock has hidden, because they got no second session. */
-  readonly hidden = new Set<string>();
   readonly #context: Context;
   readonly #tester: Tester;
   #areInUse = false;
+  /** By the requests of a race, whether a lock has hidden it. Once they have met in two sessions, it has not. */
+  readonly #isHidden = new Map<string, boolean>();
   /** The pairs of learned writes that have run both ways. */
   readonly #compared = new Set<string>();
 
   constructor(context: Context, tester: Tester) {
     [this.#context, this.#tester] = [context, tester];
+  }
+
+  /** The writes of the races that got no second session. */
+  get hidden(): string[] {
+    return [...this.#isHidden].flatMap(([requests, isHidden]) => (isHidden ? requests.split('\n') : []));
   }
 
   /** Runs the race in as many sessions as it needs. Returns false unless both writes are valid. */
@@ -37,11 +42,13 @@ export class SessionLocks {
     const { experiments } = this.#context;
     const requests = experiments
       .writesIn({ write: pair[0], sent: pair })
-      .map((one) => experiments.setting.writes[one]?.request ?? '');
+      .map((one) => experiments.setting.writes[one]?.request ?? '')
+      .join('\n');
+    if (['users', 'sessions'].includes(experiments.setupOf(pair[0]) ?? '')) this.#isHidden.set(requests, false);
     if (!this.#mayHide(together)) return true;
-    if (this.#areInUse) for (const request of requests) this.hidden.add(request);
-    else if (!this.#compared.has(String(requests))) {
-      this.#compared.add(String(requests));
+    if (this.#areInUse) this.#isHidden.set(requests, this.#isHidden.get(requests) ?? true);
+    else if (!this.#compared.has(requests)) {
+      this.#compared.add(requests);
       this.#areInUse = ((await apart()) ?? []).some((one, index) => reachIn(one) > reachIn(together[index] ?? one));
     }
     return true;

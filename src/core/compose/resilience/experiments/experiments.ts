@@ -215,7 +215,7 @@ export class Experiments {
   #judgeAnew(experiment: Experiment): Judgement {
     const { write, sent, action } = experiment;
     const normal = this.normalOf(write);
-    if (this.isLate(write)) return (this.isDeletion(write) ? judgeSecondDeletion : judgeLate)(normal, experiment);
+    if (this.isLate(write)) return this.#judgeLate(normal, experiment);
     if (action === undefined) return judgeSingle(normal, experiment);
     switch (action.type) {
       case 'stale-edit':
@@ -247,6 +247,12 @@ export class Experiments {
       default:
         return this.#judgeInterrupted(normal, experiment, action);
     }
+  }
+
+  #judgeLate(normal: NormalOutcome, experiment: Experiment): Judgement {
+    if (this.isDeletion(experiment.write)) return judgeSecondDeletion(normal, experiment);
+    if (this.hasIdentity(this.parentOf(experiment.write))) return judgeLate(normal, experiment);
+    return { ...judgeSecondDeletion(normal, experiment), trigger: 'second-transition' };
   }
 
   #judgeInterrupted(normal: NormalOutcome, experiment: Experiment, action: Action): Judgement {

@@ -1,14 +1,13 @@
 /** What the experiments have shown beside their verdicts, for the report's notes. Pure. */
 import { edgeText } from '../edge.ts';
 import { requestsOf } from './conditions.ts';
-import { columnOf, differencesOf } from './differences.ts';
-import { placeOf } from './encode.ts';
+import { differencesOf } from './differences.ts';
 import type { Experiments } from './experiments.ts';
 import { skipsOptionalStep } from './failed-statements.ts';
-import { isOtherState, isSurplus } from './judge.ts';
+import { isOtherState } from './judge.ts';
 import { RESPONSE_TIMEOUT_MS } from './patience.ts';
 import { isRace } from './points.ts';
-import { isAmount } from './second-deletions.ts';
+import { amountsMovedAgain } from './second-transitions.ts';
 import { distinct, isServerError, serverErrorsIn } from './write-results.ts';
 
 /** The requests that failed cleanly in a race, with a server error that they did not get in turn. */
@@ -47,17 +46,11 @@ export const unguardedTransitionsOf = (experiments: Experiments): string[] =>
   experiments.setting.writes.flatMap(({ request, hasIdentity }, write) => {
     const [normal, [inTurn]] = [experiments.normalOf(write), experiments.like({ write, sent: [write, write] })];
     if (!inTurn || hasIdentity || experiments.isDeletion(write)) return [];
-    const more = differencesOf(normal.effect, normal.compared(inTurn.changes));
-    const setsState = normal.effect.some(
-      (row) =>
-        row.op === 'update' &&
-        Object.values(row.cells).some(({ isLabel }) => isLabel) &&
-        !more.some((one) => placeOf(one) === placeOf(row)),
+    const isFinding = experiments.all.some(
+      (one) => experiments.parentOf(one.write) === write && experiments.isLate(one.write),
     );
-    const moved = more.flatMap((one) =>
-      one.op === 'update' && isSurplus(one) && isAmount(one.expected?.by) ? columnOf(one, one.column) : [],
-    );
-    return setsState && moved.length > 0 ? `${request} (${distinct(moved).join(', ')})` : [];
+    const moved = isFinding ? [] : amountsMovedAgain(normal, inTurn).map(({ column }) => column);
+    return moved.length > 0 ? `${request} (${distinct(moved).join(', ')})` : [];
   });
 
 /** The webhooks that undo a later one if they arrive after it. Only their sender knows whether that can happen. */

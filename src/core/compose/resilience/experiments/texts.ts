@@ -53,6 +53,11 @@ const findings: Texts = {
     '{request} échoue après le traitement de {places}, et son nouvel essai envoie une autre clé d’idempotence',
     '{request} falla después de atenderse {places}, y su reintento envía otra clave de idempotencia',
   ],
+  'resilience.write.seen.second-transition': [
+    '{request} changes {places} again, although its record already has its new state',
+    '{request} modifie de nouveau {places}, alors que son enregistrement a déjà son nouvel état',
+    '{request} cambia {places} de nuevo, aunque su registro ya tiene su nuevo estado',
+  ],
   'resilience.write.seen.second-deletion': [
     '{request} changes {places} again, although its record is already deleted',
     '{request} modifie de nouveau {places}, alors que son enregistrement est déjà supprimé',

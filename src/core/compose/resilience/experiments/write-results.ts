@@ -196,7 +196,8 @@ function cellOf(experiments: Experiments, check: Check): WriteCell | null {
 const commandOf = ({ command, to }: Point): string => command ?? `a call to ${to}`;
 
 function whenOf(experiments: Experiments, { write, action, sent }: Experiment): ResilienceMessage {
-  if (experiments.isLate(write) && experiments.isDeletion(write)) return message('resilience.write.when.deleted');
+  if (experiments.isLate(write) && !experiments.hasIdentity(experiments.parentOf(write)))
+    return message('resilience.write.when.deleted');
   if (action === undefined) return message(`resilience.write.when.${sent.length > 1 ? 'again' : 'late'}`);
   const { from, previous } = action.point;
   const lowered = experiments.loweredFor(write);

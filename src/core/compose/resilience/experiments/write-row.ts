@@ -22,6 +22,7 @@ export const TRIGGERS = [
   'fallback',
   'renewed-key',
   'second-deletion',
+  'second-transition',
 ] as const;
 
 /** What tells one defect from another. */

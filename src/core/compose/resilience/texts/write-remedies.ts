@@ -63,6 +63,11 @@ export const writeRemedies: Record<ResilienceMessage['text'], Text> = {
     'L’autre service prend le nouvel essai pour un nouvel appel. Dérivez la clé d’une valeur validée avant l’appel, comme l’id du panier.',
     'El otro servicio toma el reintento por una llamada nueva. Derive la clave de algo confirmado antes de la llamada, como el id del carrito.',
   ],
+  'resilience.write.fix.second-transition': [
+    'Make the update of the state conditional on the old state, and move the amount only if that has changed a row.',
+    'Conditionnez la mise à jour de l’état à l’ancien état, et ne déplacez le montant que si elle a modifié une ligne.',
+    'Condicione la actualización del estado al estado anterior, y mueva el importe solo si ha cambiado una fila.',
+  ],
   'resilience.write.fix.second-deletion': [
     'Clients and proxies may repeat a DELETE. Change the number only if this request has deleted the record.',
     'Les clients et les proxys peuvent répéter un DELETE. Ne modifiez le nombre que si cette requête a supprimé l’enregistrement.',

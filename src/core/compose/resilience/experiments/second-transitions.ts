@@ -1,0 +1,42 @@
+/** Finds a request that sets a record's state, and whose repeat moves an amount elsewhere again, as a second refund does. Pure. */
+import type { RowChange } from '#protocol/store-changes.ts';
+import { isKeyName } from '#protocol/store-reading.ts';
+import type { Experiment } from '../recording/experiment-events.ts';
+import { columnOf, differencesOf } from './differences.ts';
+import { placeOf } from './encode.ts';
+import { isSurplus } from './judge.ts';
+import type { NormalOutcome } from './normal-outcome.ts';
+import { isAmount } from './second-deletions.ts';
+
+/** `records` are the tables whose rows have gone from one state to another. */
+type Moved = { column: string; by: number; records: string[] };
+
+/** A difference of two decimal numbers is not exact. */
+const TOLERANCE = 1e-6;
+
+/** `inTurn` sent the write twice. Empty unless the first has set a state that the second leaves alone. */
+export function amountsMovedAgain(normal: NormalOutcome, inTurn: Experiment): Moved[] {
+  const more = differencesOf(normal.effect, normal.compared(inTurn.changes));
+  const states = normal.effect
+    .filter((row) => row.op === 'update' && !more.some((one) => placeOf(one) === placeOf(row)))
+    .flatMap((row) => Object.values(row.cells).flatMap(({ isLabel, wasNull }) => (isLabel ? { row, wasNull } : [])));
+  const records = states.flatMap(({ row, wasNull }) => (wasNull ? [] : placeOf(row)));
+  return more.flatMap((one) =>
+    states.length > 0 && one.op === 'update' && isSurplus(one) && isAmount(one.expected?.by)
+      ? { column: columnOf(one, one.column), by: one.expected?.by ?? 0, records }
+      : [],
+  );
+}
+
+/**
+ * Whether the record itself holds the amount, which is then due only once. One that the request's `body` names may be an
+ * instalment, and a record holds a one by chance. `rows` are the changes of one write.
+ */
+export function isDueOnce({ by, records }: Moved, rows: readonly RowChange[], body: string): boolean {
+  const equals = (value: unknown): boolean => Math.abs(Math.abs(Number(value)) - Math.abs(by)) < TOLERANCE;
+  const cells = rows
+    .filter((row) => records.includes(placeOf(row)))
+    .flatMap(({ before }) => Object.entries(before ?? {}));
+  const named = body.match(/\b\d+(?:\.\d+)?\b/g) ?? [];
+  return ![1, ...named].some(equals) && cells.some(([name, value]) => !isKeyName(name) && equals(value));
+}

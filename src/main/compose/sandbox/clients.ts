@@ -1,0 +1,190 @@
+/** The clients that can send a write beside the smoke test's own: with other records, as another user, or in another session. */
+import type { Noted } from '#core/compose/workload/learned-requests.ts';
+import type { Step } from '#core/compose/workload/write-steps.ts';
+import { placeOf } from '#core/compose/resilience/experiments/encode.ts';
+import type { NormalOutcome } from '#core/compose/resilience/experiments/normal-outcome.ts';
+import { ITEMS_MAX, limitsOf } from '#core/compose/resilience/experiments/limits.ts';
+import { jobsMs } from '#core/compose/resilience/experiments/patience.ts';
+import type { Setup } from '#core/compose/resilience/recording/experiment-events.ts';
+import type { ProjectRequest } from '../resilience/project-request.ts';
+import { restore, untilQuiet } from './bench.ts';
+import { ownCartsOf, siblingsOf, type FreshCopy } from './fresh-copies.ts';
+import { inNewSession, otherUsersOf, type OtherUser } from './other-users.ts';
+import type { Context } from './tester.ts';
+import { derive, inState, type Pair } from './variants.ts';
+
+/** A request, and the state after the steps that lead up to it. */
+type Ready = { request: ProjectRequest; state: number };
+/** How another client sends the write. Without `copy`, it sends the same request. `ready` was prepared from the write's own state. */
+export type Client = { copy: FreshCopy | undefined; prepare(): Promise<ProjectRequest | undefined>; ready?: Ready };
+/** Where two clients begin. `isLast`: an earlier step refuses the next one. `first` and `rival` each take the place of one client. */
+export type Start = {
+  client: Client;
+  state: number;
+  isLast: boolean;
+  first?: ProjectRequest | FreshCopy | undefined;
+  rival?: Client;
+};
+
+const rowsOf = (normal: NormalOutcome): NormalOutcome['effect'] =>
+  normal.effect.filter(({ store }) => !normal.isQueue(store));
+
+/** The numbers that the write lowers, each with how many more times it can do so before the number is negative. */
+export function stocksOf(
+  { experiments, bench }: Context,
+  write: number,
+  countMax = ITEMS_MAX,
+): { place: string; count: number }[] {
+  return experiments
+    .normalOf(write)
+    .effect.flatMap((change) => Object.values(change.cells).map((cell) => ({ ...cell, place: placeOf(change) })))
+    .flatMap(({ from, by = 0, place }) =>
+      from !== undefined && by < 0 ? { place, count: Math.floor(Number(bench.values.textOf(from)) / -by) } : [],
+    )
+    .filter(({ count }) => count >= 1 && count <= countMax);
+}
+
+export const mayUseUp = (context: Context, write: number): boolean =>
+  stocksOf(context, write, Infinity).length > 0 ||
+  rowsOf(context.experiments.normalOf(write)).some(
+    ({ op, cells }) => op === 'insert' || Object.values(cells).some(({ by = 0 }) => by > 0),
+  );
+
+/** A template has placeholders for the ids of other records, which are no limits. */
+export function limitsIn({ bench: { writes } }: Context, write: number, step: Noted): number[] {
+  const { captured } = writes.learned.find(({ template }) => template?.noted === step)?.template ?? step;
+  return limitsOf(captured.body, writes.learned[write]?.template?.captured.body ?? '');
+}
+
+/** The steps that have created the records to which the write refers. */
+export const suppliersOf = ({ bench }: Context, write: number): Noted[] =>
+  bench.writes.learned[write]?.template?.carried.map(({ source }) => source) ?? [];
+
+const addsTo = ({ bench }: Context, write: number, step: Noted, places: { place: string }[]): boolean =>
+  places.some(({ place }) => bench.writes.learned[write]?.template?.history.get(step)?.appended.includes(place));
+
+/** Keeps to the first of `copies` that the application accepts. Without any, it sends the same request. */
+export function clientOf({ bench: { writes } }: Context, write: number, ...copies: FreshCopy[]): Client {
+  let untried = copies;
+  async function prepare(): Promise<ProjectRequest | undefined> {
+    for (const copy of untried) {
+      const prepared = await writes.prepare(copy);
+      if (prepared === null) continue;
+      untried = [copy];
+      return prepared.request;
+    }
+    return copies.length === 0 ? writes.learned[write]?.original?.request : undefined;
+  }
+  return { copy: copies[0], prepare };
+}
+
+/**
+ * The clients that share the smoke test's record, such as its show. The cheapest first: with the same request, with other
+ * texts, and with another record of their own, such as a member.
+ */
+export function sharingClientsOf(context: Context, write: number): Client[] {
+  const { writes } = context.bench;
+  const [own, learned] = [writes.freshCopyOf(write), writes.learned[write]];
+  if (own || !learned) return own?.steps.length === 0 ? [clientOf(context, write, own)] : [];
+  const { template } = learned;
+  const suppliers = suppliersOf(context, write);
+  const limited = suppliers.filter((step) => limitsIn(context, write, step).length > 0);
+  // What the smoke test has done to the shared record since then is not done again.
+  const isShared = ({ noted, carried }: Step): boolean =>
+    suppliers.includes(noted) ? limited.includes(noted) : carried.some(({ source }) => limited.includes(source));
+  const copies = [
+    ...[...learned.freshCopies()].filter(({ steps }) => steps.length === 0),
+    ...(template && limited.length > 0 ? ownCartsOf(template.history, template, isShared) : []),
+  ];
+  return [clientOf(context, write), ...copies.map((copy) => clientOf(context, write, copy))];
+}
+
+/** The client with a cart of its own. Null if no step makes one. */
+export function cartClientOf(context: Context, write: number): Client | null {
+  const { writes } = context.bench;
+  const { template } = writes.learned[write] ?? {};
+  const isShared = ({ noted }: Step): boolean => addsTo(context, write, noted, stocksOf(context, write));
+  const carts = template ? ownCartsOf(template.history, template, isShared) : [];
+  const own = writes.freshCopyOf(write);
+  // A fresh copy starts before its steps, where the name is still free.
+  const copies = own ? [carts[0] ?? own] : carts;
+  return copies[0]?.steps.length ? clientOf(context, write, ...copies) : null;
+}
+
+/** The clients that differ from the smoke test's in one record, other than `cart`. */
+export function siblingClientsOf(context: Context, write: number, cart: Client | null): Client[] {
+  const { writes } = context.bench;
+  const { template } = writes.learned[write] ?? {};
+  const [only, more] = (cart?.copy?.steps ?? []).filter(({ kind }) => kind === 'write');
+  return (template && !writes.freshCopyOf(write) ? siblingsOf(template.history, template) : [])
+    .filter(([copy]) => copy && (more !== undefined || copy.steps[0] !== only))
+    .map((copies) => clientOf(context, write, ...copies));
+}
+
+/** A user's own steps are those that fill a cart, and those that add the rows which the write changes, other than a stock. */
+export function usersOf(context: Context, write: number, cart: Client | null): OtherUser[][] {
+  const { writes } = context.bench;
+  const { template } = writes.learned[write] ?? {};
+  const changed = rowsOf(context.experiments.normalOf(write)).flatMap((change) =>
+    change.op === 'insert' ? [] : { place: placeOf(change) },
+  );
+  const isOwn = (step: Noted): boolean =>
+    [cart?.copy, writes.freshCopyOf(write)].some((copy) => copy?.steps.includes(step)) ||
+    (addsTo(context, write, step, changed) && !addsTo(context, write, step, stocksOf(context, write)));
+  return template ? otherUsersOf(template.history, template, isOwn) : [];
+}
+
+/** A cart in the session is the same one for all of its requests, so another cart needs another session. */
+export function sessionClientsOf(context: Context, write: number): Client[] {
+  const { writes } = context.bench;
+  const [{ template } = {}, own] = [writes.learned[write], writes.freshCopyOf(write)];
+  const copy = template && own?.sharesSession && inNewSession(template.history, template, own.steps);
+  return copy ? [clientOf(context, write, copy)] : [];
+}
+
+/** Saves the state once the jobs of the steps have ended. One that is pending in a state would race with every experiment. */
+export async function saveReady(
+  { bench, experiments }: Context,
+  write: number,
+  client: Client,
+  state: number,
+): Promise<number> {
+  const steps = new Set(client.copy?.steps);
+  const sent = bench.writes.learned.flatMap(({ template }, one) => (template && steps.has(template.noted) ? one : []));
+  if (state !== bench.writes.stateOf(write)) sent.push(write);
+  await untilQuiet(bench, Math.max(0, ...sent.map((one) => jobsMs(experiments.normalOf(one)))));
+  return bench.stores.save();
+}
+
+/** Two clients that are ready to send the write in `state`. Null if one of them cannot get there. */
+export async function twoClients(context: Context, write: number, start: Start, setup: Setup): Promise<Pair | null> {
+  const { bench } = context;
+  const { client, state, isLast, rival = client } = start;
+  const traits = { setup, ...(isLast && { isLast }) };
+  const { copy, prepare } = client;
+  if (copy && bench.writes.freshCopyOf(write))
+    return [
+      derive(context, write, start.first ?? copy, state, traits),
+      derive(context, write, rival.copy ?? copy, state),
+    ];
+  const pairOf = (first: ProjectRequest | FreshCopy, second: Ready): Pair => [
+    derive(context, write, first, second.state, traits),
+    derive(context, write, second.request, second.state),
+  ];
+  if (start.first && client.ready) return pairOf(start.first, client.ready);
+  await restore(bench, state);
+  const [first, request] = [start.first ?? (await prepare()), await rival.prepare()];
+  const ready = await saveReady(context, write, rival, state);
+  return first && request ? pairOf(first, { request, state: ready }) : null;
+}
+
+/** The write from a state that has another record of its kind. Null if no step can make one. */
+export async function besideSibling(context: Context, write: number): Promise<number | null> {
+  const state = context.bench.writes.stateOf(write);
+  for (const client of siblingClientsOf(context, write, null)) {
+    await restore(context.bench, state);
+    if (await client.prepare())
+      return inState(context, write, await saveReady(context, write, client, state), { setup: 'sibling' });
+  }
+  return null;
+}
