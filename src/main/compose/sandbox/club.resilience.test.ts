@@ -35,5 +35,5 @@ test.for([
   expect(checksIn(await run(), 'weak')).toEqual(checks);
   vi.stubEnv('FIXED', '1');
   const retest = await run();
-  expect([checksIn(retest, 'weak'), retest.fixed.length]).toEqual([[], checks.length]);
+  expect([checksIn(retest, 'weak'), checksIn(retest, 'unclear'), retest.fixed.length]).toEqual([[], [], checks.length]);
 });

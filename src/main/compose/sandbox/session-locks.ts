@@ -3,6 +3,7 @@ import { tableOf } from '#core/compose/resilience/experiments/encode.ts';
 import type { Experiment } from '#core/compose/resilience/recording/experiment-events.ts';
 import { headerOf } from '#core/compose/workload/learned-requests.ts';
 import { logIn } from './logins.ts';
+import { inNewSession } from './other-users.ts';
 import type { Context, Tester } from './tester.ts';
 import { inState, type Pair } from './variants.ts';
 
@@ -72,16 +73,21 @@ export class SessionLocks {
     const { bench, experiments } = this.#context;
     const { template } = bench.writes.learned[experiments.parentOf(other)] ?? {};
     const hasCookie = template && headerOf(template.captured, 'cookie') !== '';
-    if (!hasCookie || [write, other].some((one) => bench.writes.freshCopyOf(one)?.steps.length)) return null;
-    const renew = await logIn(bench, experiments.parentOf(other), bench.writes.stateOf(write));
-    if (!renew) return null;
+    if (!hasCookie) return null;
+    const { steps = [] } = bench.writes.freshCopyOf(other) ?? {};
+    const state = bench.writes.stateOf(write);
+    // What the steps leave in a session is used up, so each experiment needs a new one.
+    const rival = steps.length > 0 && other === write && inNewSession(template.history, template, steps);
+    const renew = steps.length === 0 && (await logIn(bench, experiments.parentOf(other), state));
+    const session = rival ? { rival } : renew && { renew };
+    if (!session) return null;
     const [isLast, lowered] = [experiments.isLast(write), experiments.loweredFor(write)];
-    const moved = inState(this.#context, write, await bench.stores.save(), {
+    const moved = inState(this.#context, write, rival ? state : await bench.stores.save(), {
       setup: experiments.setupOf(write) ?? experiments.setupOf(other) ?? 'sessions',
       ...(isLast && { isLast }),
       ...(lowered && { lowered }),
     });
-    bench.writes.useSecondSession(moved, renew);
+    bench.writes.useSecondSession(moved, session);
     // A login may end the user's other sessions, which later experiments need.
     const first = await this.#tester.referOnce({ write: moved, sent: [moved] });
     if (!first.responses[0]?.isAcknowledged) return this.#tester.wasLoggedOut([write]).then(() => null);

@@ -40,6 +40,8 @@ type Entry = {
   hiddenStore?: string | undefined;
   /** In the experiments that start from it, this moves every request but its own first one to another session. */
   renew?: Renew;
+  /** Or each of them prepares this copy in another session, and sends it in place of those requests. */
+  rival?: FreshCopy;
   /** The connections of the workers that are kept behind it. */
   overtakers?: readonly ServiceEdge[] | undefined;
 };
@@ -130,8 +132,8 @@ export class Writes {
     return this.#entries.push({ parent: write, request: undefined, successes: [], ...this.#entries[write], state }) - 1;
   }
 
-  useSecondSession(write: number, renew: Renew): void {
-    Object.assign(this.#entries[write] ?? {}, { renew });
+  useSecondSession(write: number, session: Pick<Entry, 'renew' | 'rival'>): void {
+    Object.assign(this.#entries[write] ?? {}, session);
   }
 
   /** Returns the number of a write that is never sent, so that an idle experiment can start from `state`. */
@@ -163,7 +165,16 @@ export class Writes {
         if (copy.steps.length > 0) settleMs = Math.max(settleMs ?? 0, ownMs);
       }
     }
+    await this.#prepareRival(write);
     return settleMs;
+  }
+
+  async #prepareRival(write: number): Promise<void> {
+    const { rival } = this.#entries[write] ?? {};
+    if (rival === undefined) return;
+    const prepared = await this.prepare(rival);
+    if (prepared === null) this.#prepared.set(write, undefined);
+    else this.useSecondSession(write, { renew: () => prepared.request });
   }
 
   /** False if one of the steps of its fresh copy has failed in the present experiment. */

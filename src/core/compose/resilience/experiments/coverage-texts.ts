@@ -91,9 +91,9 @@ export const coverageTexts: Record<ResilienceMessage['text'], Text> = {
     'las tareas de {service} no se probaron, porque espera más de 11 s entre consultas. Solo se ejecutó para reparar resultados erróneos. Acorte esa espera para la prueba',
   ],
   'resilience.write.disguised': [
-    'A response with a success status was taken for a failure, because it had another message: {names}. A client that reads only the status would lose that write.',
-    'Une réponse avec un statut de succès a été prise pour un échec, car elle portait un autre message : {names}. Un client qui ne lit que le statut perdrait cette écriture.',
-    'Una respuesta con estado de éxito se tomó por un fallo, porque llevaba otro mensaje: {names}. Un cliente que solo lea el estado perdería esa escritura.',
+    'a response with a success status was taken for a failure, because it had another message: {names}. A client that reads only the status would lose that write',
+    'une réponse avec un statut de succès a été prise pour un échec, car elle portait un autre message : {names}. Un client qui ne lit que le statut perdrait cette écriture',
+    'una respuesta con estado de éxito se tomó por un fallo, porque llevaba otro mensaje: {names}. Un cliente que solo lea el estado perdería esa escritura',
   ],
   'resilience.write.varying': [
     'no fault could be aimed at {names}, whose text differs in each request',

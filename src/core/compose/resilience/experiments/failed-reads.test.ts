@@ -135,3 +135,13 @@ test('neither a poll nor a ping is taken for the check that has refused a repeat
   const action = checkCutOf(notes.experiments.normalOf(0), inTurn, new Set([callKey(poll)]));
   expect(action?.point).toMatchObject({ command: 'SELECT offers', nth: 1 });
 });
+
+test.each([
+  ['db', 'lost-work'],
+  ['avatars', null],
+])('a job leaves a column empty after a failed read of %s', (to, kind) => {
+  const [insert, lookup] = [call('INSERT users'), call('SELECT users', { ...JOB, to })];
+  const notes = learned([insert, lookup, call('UPDATE users', JOB)], [inserted('users', { id: 1, avatar: '/a.png' })]);
+  const seen = { rows: [inserted('users', { id: 1, avatar: null })], calls: [insert, { ...lookup, isUnserved: true as const }] };
+  expect(notes.experiments.judge(notes.run({ write: 0, sent: [0], action: cutOf(lookup) }, seen)).kind).toBe(kind);
+});

@@ -140,7 +140,9 @@ export function judgeFailedRead(normal: NormalOutcome, experiment: Experiment): 
   const isExcused = (one: Difference): boolean =>
     isOtherState(one) ? !meetsJob(normal, experiment) : one.op === 'insert' && one.type === 'value';
   const all = [...usual.differences, ...usual.remarks];
-  const isLost = !usual.differences.every(isExcused);
+  // Another service may only decorate a record, but a job cannot do without its own store.
+  const dropsJob = givesUp && normal.setting.stores.includes(action.point.to);
+  const isLost = usual.differences.some((one) => dropsJob || !isExcused(one));
   if (all.some(isDamage) && !(givesUp && isLost))
     return { kind: 'false-success', trigger: 'fallback', ...split(all, isDamage) };
   return isLost ? usual : { kind: null, differences: [], remarks: all };

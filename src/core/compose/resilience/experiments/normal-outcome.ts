@@ -37,7 +37,12 @@ function withoutIdlePolls(calls: readonly UsualCall[], queues: ReadonlySet<strin
     const work = own.findLastIndex((call) => isWrite(call) && !queues.has(call.to));
     const acknowledgement = own.findIndex((call, index) => index > work && isWrite(call) && !call.isBlocking);
     const wait = own.findIndex((call, index) => index > Math.max(work, acknowledgement) && call.isBlocking);
-    return work < 0 || wait < 0 ? [] : own.slice(wait + 1);
+    // One that runs several jobs at once is blocked already, and polls again only after its timeout.
+    const before = own.slice(0, work);
+    const polls = new Set(before.some(({ isBlocking }) => isBlocking) ? before.map(callKey) : []);
+    const isIdle = (call: UsualCall, index: number): boolean =>
+      index > wait || (index > Math.max(work, acknowledgement) && polls.has(callKey(call)));
+    return work < 0 || wait < 0 ? [] : own.filter(isIdle);
   });
   return calls.filter((call) => !idle.includes(call));
 }

@@ -77,6 +77,7 @@ test.each([
   ['WORK WAIT ACK WAIT WAIT', 'WORK WAIT ACK WAIT'],
   ['WORK WAIT WAIT', 'WORK WAIT'],
   ['WORK ACK WAIT TAKE WORK ACK', 'WORK ACK WAIT TAKE WORK ACK'],
+  ['TAKE WAIT WORK ACK TAKE WAIT', 'TAKE WAIT WORK ACK'],
 ])('of a worker’s calls %s, its job has %s', (seen, own) => {
   const jobs = seen.split(' ').map((command) =>
     call(command, {
