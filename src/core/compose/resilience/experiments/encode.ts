@@ -3,6 +3,7 @@ import type { Cell, Row, RowChange } from '#protocol/store-changes.ts';
 import { isKeyName } from '#protocol/store-reading.ts';
 import type { Change, ChangedCell, ExperimentCall } from '../recording/experiment-events.ts';
 import { editOf } from './edit.ts';
+import { outlineOf } from './outlines.ts';
 
 /** A UUID, a MongoDB object id, or a number. */
 const ID = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|[\da-f]{24}|\d+/gi;
@@ -130,13 +131,14 @@ export class Values {
         // In a young database a counter often equals an id, and masking it would hide a lost update.
         const mayRefer = before === null || typeof to === 'string' || isKeyName(name);
         const masked = mayRefer && to !== null ? withoutIds(String(to), newIds) : null;
-        const edit = editOf(from, to);
+        const [edit, outline] = [editOf(from, to), outlineOf(from, to)];
         const cell = {
           ...(before !== null && { from: this.#idOf(from) }),
           to: this.#idOf(to),
           ...(before !== null && from === null && { wasNull: true as const }),
           ...(typeof from !== 'string' && Boolean(from) && { wasSet: true as const }),
           ...(masked !== null && { masked: this.#idOf(masked) }),
+          ...(outline !== null && { outline: this.#idOf(withoutIds(outline, newIds) ?? outline) }),
           ...(edit !== null && { edit: this.#idOf(edit) }),
           ...(typeof from === 'number' && typeof to === 'number' && { by: Number((to - from).toPrecision(12)) }),
           ...((typeof to === 'boolean' || (typeof to === 'string' && WORD.test(to))) && { isLabel: true as const }),

@@ -36,7 +36,7 @@ const isAt = (one: Difference, other: Difference): boolean =>
  * what was as in the references when the follow-up responded, and no longer is, counts: a column that the follow-up changes, or
  * a row for the record that it has deleted. If the job ended first, the other columns count.
  *
- * A follow-up may also ask for the job again. Then the held job's result must not stay as if it had never come.
+ * A follow-up may also ask for the job again, or add to a value that the job changes too. Then the held job's result must not stay as if it had never come.
  */
 export function judgeFollowUp(
   [normal, later]: readonly [NormalOutcome, NormalOutcome],
@@ -63,7 +63,7 @@ export function judgeFollowUp(
     differencesOf(compared(some), compared(changes)).some((one) => isAt(one, difference));
   // A count of builds is rightly lower if one build serves both.
   const isOutdated = (one: Difference): boolean =>
-    hasJobs(later) &&
+    (hasJobs(later) || (one.column !== undefined && !one.expected?.isLabel)) &&
     later.effect.every(({ cells }) => cells[one.column ?? '']?.by === undefined) &&
     differsFrom(interim ?? changes, one) &&
     !differsFrom(normal.effect, one);

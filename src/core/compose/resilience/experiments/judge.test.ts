@@ -182,7 +182,9 @@ describe('a call to a service that cannot be read', () => {
 test('a webhook that comes again after a later write must change none of its own columns', () => {
   const plan = { id: 1, state: 'cancelled', attempts: 2 };
   const kindOf = (...rows: RowChange[]) => {
-    const notes = new Notes(WRITES).learn(0, { rows: [updated('plans', plan, { state: 'active' })] });
+    const notes = new Notes(WRITES.map((one) => ({ ...one, hasIdentity: true }))).learn(0, {
+      rows: [updated('plans', plan, { state: 'active' })],
+    });
     notes.record({ type: 'write-derived', atMs: 0, write: 9, of: 0, isLate: true });
     return notes.experiments.judge(notes.run({ write: 9, sent: [9] }, { rows })).kind;
   };

@@ -39,9 +39,11 @@ function withoutIdlePolls(calls: readonly UsualCall[], queues: ReadonlySet<strin
     const wait = own.findIndex((call, index) => index > Math.max(work, acknowledgement) && call.isBlocking);
     // One that runs several jobs at once is blocked already, and polls again only after its timeout.
     const before = own.slice(0, work);
-    const polls = new Set(before.some(({ isBlocking }) => isBlocking) ? before.map(callKey) : []);
+    const polls = new Set(
+      acknowledgement >= 0 && before.some(({ isBlocking }) => isBlocking) ? before.map(callKey) : [],
+    );
     const isIdle = (call: UsualCall, index: number): boolean =>
-      index > wait || (index > Math.max(work, acknowledgement) && polls.has(callKey(call)));
+      index > wait || (index > acknowledgement && polls.has(callKey(call)));
     return work < 0 || wait < 0 ? [] : own.filter(isIdle);
   });
   return calls.filter((call) => !idle.includes(call));
@@ -75,6 +77,8 @@ export class NormalOutcome {
   /** Beside the unsteady tables, the lists in which a job waits in one repeat and has left in the other. */
   readonly #leftOut: Set<string>;
   readonly #volatile: Set<string>;
+  /** The columns that are compared by their outline, where they have one. */
+  readonly #outlined: Set<string>;
   readonly #interchangeable: Interchangeable;
   /** The columns that it fills with a value that varies, such as `deleted_at`, each with its empty value. A time of last use is none. */
   readonly #stamps: Map<string, number | undefined>;
@@ -92,7 +96,8 @@ export class NormalOutcome {
     this.#queues = new Set([...background, ...jobs].map(({ to }) => to).filter((to) => setting.keyStores.includes(to)));
     this.#background = new Set(idle.flatMap(({ changes }) => changes.flatMap(backgroundKeys)));
     this.#interchangeable = new Interchangeable(repeats.map(({ changes }) => changes));
-    const [one = [], two = one, ...more] = repeats.map(({ changes }) => this.#interchangeable.unnamed(changes));
+    this.#outlined = new Set(volatileColumns(repeats.map(({ changes }) => this.#interchangeable.unnamed(changes))));
+    const [one = [], two = one, ...more] = repeats.map(({ changes }) => this.#generalized(changes));
     const [polls, earlier] = [new Set(background.map(callKey)), new Set(numbered(first?.calls ?? []).map(pointKey))];
     const calls = numbered(second?.calls ?? []).filter(
       (call) => !isWrite(call) || (!polls.has(callKey(call)) && earlier.has(pointKey(call))),
@@ -176,9 +181,22 @@ export class NormalOutcome {
     return (cell.from ?? empty) === empty ? [[name, { ...cell, masked: STAMP }]] : [];
   }
 
+  #generalized(changes: readonly Change[]): Change[] {
+    return this.#interchangeable.unnamed(changes).map((change) => {
+      const outlined = Object.entries(change.cells).flatMap(([name, cell]): [string, ChangedCell][] =>
+        cell.outline !== undefined && this.#outlined.has(columnOf(change, name))
+          ? [[name, { ...cell, masked: cell.outline }]]
+          : [],
+      );
+      return outlined.length === 0
+        ? change
+        : { ...change, cells: { ...change.cells, ...Object.fromEntries(outlined) } };
+    });
+  }
+
   /** Leaves out the background, and what varies by itself. */
   compared(changes: readonly Change[], volatile: ReadonlySet<string> = new Set()): Change[] {
-    return this.#interchangeable.unnamed(changes).flatMap((change) => {
+    return this.#generalized(changes).flatMap((change) => {
       const { store, op } = change;
       // A worker may take what an earlier write has left in its queue.
       if (this.#isLeftOut(change) || (op === 'delete' && this.isQueue(store))) return [];

@@ -27,7 +27,11 @@ test('a time of last use may be lost, and may be all that a failed request leave
 });
 
 test('a late webhook may renew its stamp', () => {
-  const notes = new Notes(WRITES).learn(0, { rows: [used()] }, { rows: [used()] });
+  const notes = new Notes(WRITES.map((one) => ({ ...one, hasIdentity: true }))).learn(
+    0,
+    { rows: [used()] },
+    { rows: [used()] },
+  );
   notes.record({ type: 'write-derived', atMs: 0, write: 9, of: 0, isLate: true });
   const kindOf = (row: ReturnType<typeof used>) =>
     notes.experiments.judge(notes.run({ write: 9, sent: [9] }, { rows: [row] })).kind;

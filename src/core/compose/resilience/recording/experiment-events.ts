@@ -32,6 +32,8 @@ const cell = z.object({
   to: number,
   /** `to` without the ids that the experiment has created, if it holds any. */
   masked: number.exactOptional(),
+  /** JSON without its times and generated ids. */
+  outline: number.exactOptional(),
   /** Equal for two updates that replace the same words and digits, however those are formatted. */
   edit: number.exactOptional(),
   /** How far a number has moved. */

@@ -1,0 +1,56 @@
+import { expect, test } from 'vitest';
+import { at, call, inserted, Notes, updated } from './experiments.testing.ts';
+
+let seconds = 10;
+const now = () => `2027-01-02T10:00:00.${(seconds += 1)}Z`;
+const newNotes = () => new Notes(['POST /a', 'PATCH /b'].map((request) => ({ request, appended: [] })));
+const edit = (from: unknown, to: unknown) => ({
+  rows: [updated('orders', { id: 1, data: JSON.stringify(from) }, { data: JSON.stringify(to) })],
+});
+
+test.each([
+  [2, null],
+  [1, 'race'],
+])('two requests leave %i entries in a history with times', (count, kind) => {
+  const history = (length: number) =>
+    edit(
+      [],
+      Array.from({ length }, () => ({ text: 'paid', at: now() })),
+    );
+  const notes = newNotes().learn(0, history(1), history(1));
+  notes.run({ write: 0, sent: [0, 0] }, history(2));
+  const race = notes.run({ write: 0, sent: [0, 0], action: at('hold', call('UPDATE orders')) }, history(count));
+  expect(notes.experiments.judge(race).kind).toBe(kind);
+});
+
+test.each([
+  ['only renews a time', () => edit({ at: '2026-01-01T10:00:00Z' }, { at: now() })],
+  ['also has a random word', () => edit({}, { at: now(), code: `x${seconds}` })],
+])('JSON that %s is not compared', (_, repeat) => {
+  expect(newNotes().learn(0, repeat(), repeat()).experiments.normalOf(0).effect).toEqual([]);
+});
+
+test('a time that does not vary is compared', () => {
+  const notes = newNotes().learn(0, edit({}, { due: now() }));
+  expect(
+    notes.experiments.judge(
+      notes.run({ write: 0, sent: [0], action: at('cut-before', call('UPDATE orders')) }, edit({}, { due: now() })),
+    ).kind,
+  ).toBe('lost-work');
+});
+
+test.each([
+  [{ city: 'Oslo' }, null],
+  [{}, 'race'],
+])('a job adds its key to a column, and keeps %o of an edit', (kept, kind) => {
+  const order = (data: object) => [inserted('orders', { id: 1, data: JSON.stringify(data) })];
+  const synced = (data = {}) => ({ rows: order({ ...data, at: now() }) });
+  const notes = newNotes()
+    .learn(0, synced(), synced())
+    .learn(1, edit({}, { city: 'Oslo' }));
+  notes.run({ write: 0, sent: [0, 1] }, synced({ city: 'Oslo' }));
+  const plan = { write: 0, sent: [0, 1], action: at('follow-up', call('UPDATE orders')) };
+  expect(notes.experiments.judge(notes.run(plan, { ...synced(kept), interim: order({ city: 'Oslo' }) })).kind).toBe(
+    kind,
+  );
+});
