@@ -313,3 +313,18 @@ test.each([
   const [cause] = notes.experiments.causesOf(notes.run(CUT, { rows: [logged], statuses: [500] }));
   expect([cause?.kind, cause?.places, cause?.isShared]).toEqual(['partial-write', places, isShared]);
 });
+
+test.each([
+  [true, null],
+  [false, 'lost-work'],
+])('a job’s row is missing, and a sweep has done its work: %s', (isSwept, kind) => {
+  const job = { from: 'worker', isJob: true, write: 'once' } as const;
+  const [enqueue, poll, work] = [call('INSERT jobs'), call('UPDATE jobs', job), call('INSERT reports', job)];
+  const [order, report] = [inserted('orders', { id: 1 }), inserted('reports', { id: 2 })];
+  const notes = new Notes(WRITES, { background: [poll] });
+  notes.learn(0, { rows: [order, inserted('jobs', { id: 3 }), report], calls: [enqueue, poll, work] });
+  const seen = isSwept ? { rows: [order, report], calls: [work] } : { rows: [order] };
+  expect(
+    notes.experiments.judge(notes.run({ write: 0, sent: [0], action: at('cut-before', enqueue) }, seen)).kind,
+  ).toBe(kind);
+});

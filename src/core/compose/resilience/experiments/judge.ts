@@ -122,6 +122,24 @@ function isMerged(normal: NormalOutcome, { op, type, seen, table }: Difference):
   return calls.some((call) => call.isJob && isWrite(call) && isResult(call));
 }
 
+/** Whether it is the one row of a queue that workers poll, and its job has been done without it, as by a sweep. */
+function isBypassed(normal: NormalOutcome, unserved: readonly UsualCall[], one: Difference): boolean {
+  const polls = new Set(normal.setting.background.map(callKey));
+  const isPolled = normal.repeats[0]?.calls.some((call) => polls.has(callKey(call)) && tableOf(call) === one.table);
+  const work = normal.calls.filter((call) => call.isJob && call.write && tableOf(call) !== one.table);
+  const isMissing = one.op === 'insert' && one.expected === 1 && one.seen === 0;
+  const hasOtherQueue = normal.calls.some(
+    (call) => !call.isJob && (normal.isQueue(call.to) || normal.isUnreadable(call.to)),
+  );
+  return (
+    isMissing &&
+    isPolled === true &&
+    !hasOtherQueue &&
+    work.length > 0 &&
+    work.every((call) => !unserved.includes(call))
+  );
+}
+
 export function split(all: Difference[], counts: (difference: Difference) => boolean): Omit<Judgement, 'kind'> {
   return { differences: all.filter(counts), remarks: all.filter((difference) => !counts(difference)) };
 }
@@ -143,6 +161,7 @@ export function judgeSingle(normal: NormalOutcome, experiment: Experiment): Judg
     // If every usual call was served, a queue's entries and the write's own new rows differ only by counting attempts.
     const isShort = unserved.some(({ to }) => to === difference.store);
     if (normal.isQueue(difference.store)) return isShort && difference.type === 'missing';
+    if (isBypassed(normal, unserved, difference)) return false;
     if (isJobRow(normal, difference))
       return difference.type === 'missing' && unserved.some(({ command }) => command === `INSERT ${difference.table}`);
     if (difference.type !== 'value' || difference.op !== 'insert') return true;
