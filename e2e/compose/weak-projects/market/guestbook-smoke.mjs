@@ -7,3 +7,4 @@ await send('POST', '/guestbook/pin');
 await send('GET', '/guestbook/greet');
 await send('POST', '/guestbook/greet', { name: 'Ada' });
 await send('POST', '/guestbook/wish', { name: 'Ada' });
+await send('POST', '/guestbook/visit');

@@ -30,6 +30,18 @@ export const guestbookRoutes = {
       () => [200, { message: 'Wish noted' }],
       () => [200, { message: isFixed ? 'Please try again' : 'Wish noted, thanks' }],
     ),
+  async 'GET /guestbook/visit'() {
+    const { data } = await first(sql('select data from visits'));
+    await sql(`update visits set data = '[]'`);
+    return page(JSON.parse(data).join(' '));
+  },
+  async 'POST /guestbook/visit'() {
+    const { data } = await first(sql('select data from visits'));
+    const { likes } = await first(sql('select likes from guestbooks'));
+    await sql(`update guestbooks set likes = ${isFixed ? 'likes' : likes} + 1`);
+    await sql('update visits set data = $1', JSON.stringify([...JSON.parse(data), 'Welcome']));
+    return redirect({ location: '/guestbook/visit' });
+  },
   'POST /guestbook/pin': () =>
     transaction(async (run) => {
       const { pins } = await first(run(`select pins from pinboards ${lock}`));

@@ -9,6 +9,7 @@ const CHECKS = [
   'POST /guestbook/pin pair',
   'POST /guestbook/greet cut',
   'POST /guestbook/wish cut',
+  'POST /guestbook/visit twice',
 ];
 
 test('only the usual message acknowledges', { tags: ['slow', 'postgres'], timeout: RUN_LIMIT_MS }, async () => {

@@ -35,6 +35,7 @@ import { watchSlowLoops } from './background.ts';
 import type { FreshCopy } from './fresh-copies.ts';
 import { HeadStarts } from './head-start.ts';
 import { renewSession } from './logins.ts';
+import { findShortLived } from './short-lived-tables.ts';
 import type { Context, Tester } from './tester.ts';
 
 /** The recording keeps every changed row of every experiment. */
@@ -103,6 +104,7 @@ export class Learner {
     if (drained && this.#addTimers(drained, idle)) return this.#learn(write, drained);
     const second = await this.#repeat(first, idle, mayBeLate);
     if (!this.#isRepeated(second) && (await this.#findWay(write))) return this.#learn(write, drained);
+    await findShortLived(this.#context, idle);
     if (await this.#tester.workers.find()) return this.learn(write);
     if (this.#areUneven(first, second)) return this.#learn(write, drained);
     const normal = new NormalOutcome(experiments.setting, [first, second], [idle]);
@@ -270,8 +272,8 @@ export class Learner {
   }
 
   /** A key that expires may be a cart, or only a rate limit. Returns whether the smoke test's reads now decide that. */
-  #readBack(write: number, { calls, setting }: NormalOutcome): boolean {
-    const store = calls.find((call) => isWrite(call) && setting.keyStores.includes(call.to))?.to;
+  #readBack(write: number, normal: NormalOutcome): boolean {
+    const store = normal.calls.find((call) => isWrite(call) && normal.mayExpire(call))?.to;
     return store !== undefined && this.#context.bench.writes.readBack(write, store);
   }
 

@@ -95,6 +95,11 @@ export const coverageTexts: Record<ResilienceMessage['text'], Text> = {
     'une réponse avec un statut de succès a été prise pour un échec, car elle portait un autre message : {names}. Un client qui ne lit que le statut perdrait cette écriture',
     'una respuesta con estado de éxito se tomó por un fallo, porque llevaba otro mensaje: {names}. Un cliente que solo lea el estado perdería esa escritura',
   ],
+  'resilience.write.short-lived': [
+    'not compared, because reads rewrite them as they do sessions and caches: {names}',
+    'non comparées, car les lectures les réécrivent comme des sessions et des caches : {names}',
+    'sin comparar, porque las lecturas las reescriben como a sesiones y cachés: {names}',
+  ],
   'resilience.write.varying': [
     'no fault could be aimed at {names}, whose text differs in each request',
     'aucune panne n’a pu viser {names}, dont le texte change à chaque requête',

@@ -8,9 +8,9 @@ import { outlineOf } from './outlines.ts';
 /** A UUID, a MongoDB object id, or a number. */
 const ID = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|[\da-f]{24}|\d+/gi;
 const NEW_ID = '\0';
-const WORD = /^\p{L}[\p{L}\d_ -]{0,39}$/u;
+export const WORD = /^\p{L}[\p{L}\d_ -]{0,39}$/u;
 /** A date with its time, or the seconds, milliseconds or microseconds since 1970. */
-const TIME = /\d{4}-\d\d-\d\d[ T]\d\d:|\b[12]\d{9}(?:\d{3}){0,2}\b/;
+export const TIME = /\d{4}-\d\d-\d\d[ T]\d\d:|\b[12]\d{9}(?:\d{3}){0,2}\b/;
 const SHOWN_MAX = 40;
 const SECRET_LENGTH_MIN = 20;
 

@@ -84,9 +84,13 @@ export class Experiments {
     for (const cache of [this.#normals, this.#judgements]) cache.delete(write);
   }
 
-  #addBackground({ calls, queues = [] }: EventOf<'background'>): void {
+  #addBackground({ calls, queues = [], shortLived = [] }: EventOf<'background'>): void {
     for (const queue of queues) this.#jobTables.add(queue);
-    this.setting = { ...this.setting, background: [...this.setting.background, ...calls] };
+    this.setting = {
+      ...this.setting,
+      background: [...this.setting.background, ...calls],
+      shortLived: [...(this.setting.shortLived ?? []), ...shortLived],
+    };
     for (const cache of [this.#normals, this.#judgements]) cache.clear();
   }
 

@@ -3,11 +3,11 @@ import { destinationFilter } from '../audit/destinations.ts';
 import type { EventOf } from '../recording/events.ts';
 import type { Change, ChangedCell, Experiment, ExperimentCall, Point } from '../recording/experiment-events.ts';
 import { columnOf, differencesOf, STAMP, volatileColumns, type Difference } from './differences.ts';
-import { placeOf } from './encode.ts';
+import { placeOf, placeUsedBy } from './encode.ts';
 import { Interchangeable } from './interchangeable.ts';
 import { replacesRows, transientPlacesOf } from './undone-steps.ts';
 
-export type Setting = Omit<EventOf<'sandbox'>, 'type'>;
+export type Setting = Omit<EventOf<'sandbox'>, 'type'> & Pick<EventOf<'background'>, 'shortLived'>;
 /** A write call that every plain repeat has made. */
 export type UsualCall = ExperimentCall & Pick<Point, 'nth'>;
 
@@ -113,7 +113,7 @@ export class NormalOutcome {
     );
     const counts = differencesOf(one, two).filter(({ column }) => column === undefined);
     this.unsteady = new Set([...counts.filter(({ store }) => !this.isQueue(store)).map(placeOf), ...foreign]);
-    this.#leftOut = new Set([...counts.map(placeOf), ...foreign]);
+    this.#leftOut = new Set([...counts.map(placeOf), ...foreign, ...(setting.shortLived ?? [])]);
     // A number that differs in a later repeat is evidence against that repeat, and stays compared.
     const later = more.flatMap((changes) => differencesOf(one, changes).filter(isOtherText));
     this.#volatile = new Set([
@@ -140,15 +140,23 @@ export class NormalOutcome {
       ),
     );
     const places = new Set(this.effect.map(placeOf));
-    this.touched = new Set(
-      two.flatMap((change) => (places.has(placeOf(change)) || replacesRows(this.calls, change) ? [] : change.table)),
-    );
+    // If reads stand for the outcome, then it lies in a session.
+    const holdsOutcome = (change: Change): boolean =>
+      setting.shortLived?.includes(placeOf(change))
+        ? second?.shown !== undefined
+        : places.has(placeOf(change)) || replacesRows(this.calls, change);
+    this.touched = new Set(two.flatMap((change) => (holdsOutcome(change) ? [] : change.table)));
     this.lateMs = Math.max(first?.lateMs ?? 0, second?.lateMs ?? 0);
   }
 
   /** Whether the store holds keys that workers poll. Their bookkeeping differs whenever a job is retried. */
   isQueue(store: string): boolean {
     return this.#queues.has(store);
+  }
+
+  /** Whether the call goes to a key store, or to a table of sessions or of a cache. */
+  mayExpire(call: ExperimentCall): boolean {
+    return this.setting.keyStores.includes(call.to) || this.setting.shortLived?.includes(placeUsedBy(call)) === true;
   }
 
   /** Whether the service is neither a store that is read, nor passes the write on to one. */

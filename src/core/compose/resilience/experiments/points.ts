@@ -63,9 +63,9 @@ export function unitsOf({ calls }: NormalOutcome): Unit[] {
  */
 export function cutsOf(normal: NormalOutcome): Action[] {
   const isAside = (unit: Unit): boolean =>
-    normal.setting.keyStores.includes(unit.last.to) &&
+    normal.mayExpire(unit.calls[0] ?? unit.last) &&
     !matters(normal, unit) &&
-    !normal.effect.some(({ store }) => store === unit.last.to);
+    !normal.effect.some(({ store }) => store === unit.last.to && normal.setting.keyStores.includes(store));
   // The response to a worker's last wait would come in the next experiment, and take that one's job with it.
   const staysOpen = (call: UsualCall): boolean =>
     call.isBlocking === true && normal.calls.findLast((one) => one.from === call.from && isWrite(one)) === call;

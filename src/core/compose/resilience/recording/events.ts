@@ -225,7 +225,12 @@ export const recordedEvent = z.discriminatedUnion('type', [
    */
   event('write-relearned', { write: z.number(), hasLateJob: z.literal(true).exactOptional() }),
   /** More calls that are made without any request, and the job tables of a worker that is kept stopped. */
-  event('background', { calls: sandboxFields.background, queues: z.array(z.string()).exactOptional() }),
+  event('background', {
+    calls: sandboxFields.background,
+    queues: z.array(z.string()).exactOptional(),
+    /** The tables of sessions and caches. */
+    shortLived: z.array(z.string()).exactOptional(),
+  }),
   event('write-tested', { write: z.number(), fault: z.enum(WRITE_FAULTS) }),
   event('write-untested', { write: z.number(), reason: note }),
   event('callers', {
