@@ -146,7 +146,12 @@ export function kindOf(exchange: Captured): LearnedKind | LeftOut {
   const isRead = isReadRequest(exchange);
   if (method === 'OPTIONS' || (isRead && isStatic(contentType, path))) return 'static';
   const operations = isRead ? [] : operationsOf(exchange);
-  if ([target, ...operations].some(isLogout) || (methodOf(exchange) === 'DELETE' && SESSION_PATH.test(path)))
+  const callsLogout = fieldsIn(exchange).some(({ name, value }) => name === 'method' && /(?:^|\.)logout$/i.test(value));
+  if (
+    callsLogout ||
+    [target, ...operations].some(isLogout) ||
+    (methodOf(exchange) === 'DELETE' && SESSION_PATH.test(path))
+  )
     return 'logout';
   if (!isSignUp(exchange)) {
     const isLogin = isRead ? isLoginLocation(path) : [path, ...operations].some(isLoginPath);

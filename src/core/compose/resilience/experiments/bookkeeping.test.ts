@@ -9,6 +9,8 @@ const all = [used, paid, inserted('receipts', { id: 9 })];
 test.each<[string, RowChange[], RowChange[], number, string | null]>([
   ['what a read leaves', [used], [used], 500, null],
   ['what no read leaves', [], [used], 500, 'partial-write'],
+  ['all but what a read leaves', [used], all.slice(1), 500, null],
+  ['all but an update that no read makes', [], all.slice(1), 500, 'partial-write'],
   ['more than a read', [used], [used, paid], 500, 'partial-write'],
   ['half of a read that completes the order too', all, [used, paid], 500, 'partial-write'],
   ['what a read leaves, and succeeds', [used], [used], 200, 'lost-work'],

@@ -1,18 +1,25 @@
-/** Any request may count itself, or note its address in the session. One that leaves only that has failed cleanly. Pure. */
-import type { Experiment } from '../recording/experiment-events.ts';
+/** Any request may count itself, or note its address in the session. One that leaves or lacks only that has failed cleanly. Pure. */
+import type { Change, Experiment } from '../recording/experiment-events.ts';
 import { differencesOf } from './differences.ts';
 import { lastingCallIn } from './lasting-calls.ts';
 import type { NormalOutcome } from './normal-outcome.ts';
 
-/** Whether the request has failed, and has only updated rows. */
+/** Whether the request has failed, and has only updated rows, or only lacks some updates. */
 export function mayBeBookkeeping(normal: NormalOutcome, experiment: Experiment): boolean {
   const left = normal.compared(experiment.changes);
-  const hasFailed = experiment.responses.every(({ isAcknowledged }) => !isAcknowledged);
-  return hasFailed && left.length > 0 && left.every(({ op }) => op === 'update') && !lastingCallIn(normal, experiment);
+  if (left.length === 0 || experiment.responses.some(({ isAcknowledged }) => isAcknowledged)) return false;
+  const lacksUpdates = differencesOf(normal.effect, left).every(
+    ({ op, type }) => op === 'update' && type === 'missing',
+  );
+  return (lacksUpdates || areUpdates(left)) && !lastingCallIn(normal, experiment);
 }
 
-/** It must have left all that `read` leaves from the same state, because a read may also complete the write's work. */
-export const failsAsRead = (normal: NormalOutcome, experiment: Experiment, read: Experiment | undefined): boolean =>
-  read !== undefined &&
-  mayBeBookkeeping(normal, experiment) &&
-  differencesOf(normal.compared(read.changes), normal.compared(experiment.changes)).length === 0;
+const areUpdates = (changes: readonly Change[]): boolean => changes.every(({ op }) => op === 'update');
+
+/** It must leave or lack all that `read` leaves from the same state, because a read may also complete the write's work. */
+export function failsAsRead(normal: NormalOutcome, experiment: Experiment, read: Experiment | undefined): boolean {
+  if (read === undefined || !mayBeBookkeeping(normal, experiment)) return false;
+  const [byRead, left] = [normal.compared(read.changes), normal.compared(experiment.changes)];
+  const isCompleted = normal.counted.length === 0 && differencesOf(normal.effect, [...left, ...byRead]).length === 0;
+  return byRead.length > 0 && areUpdates(byRead) && (isCompleted || differencesOf(byRead, left).length === 0);
+}
