@@ -26,6 +26,8 @@ export type Start = {
   rival?: Client;
 };
 
+const CART_STEPS_MAX = 4;
+
 const rowsOf = (normal: NormalOutcome): NormalOutcome['effect'] =>
   normal.effect.filter(({ store }) => !normal.isQueue(store));
 
@@ -121,6 +123,31 @@ export function siblingClientsOf(context: Context, write: number, cart: Client |
     .map((copies) => clientOf(context, write, ...copies));
 }
 
+/** The writes just before it that change nothing lasting but `places`. They may fill a cart that no id names. */
+function stepsInto(
+  { bench: { writes }, experiments }: Context,
+  write: number,
+  places: readonly string[] = [],
+): Noted[] {
+  const { template } = writes.learned[write] ?? {};
+  const steps = [...(template?.history ?? [])].filter(
+    ([{ kind, captured }]) => kind === 'write' && !writes.queries.has(captured),
+  );
+  const earlier = steps.slice(
+    0,
+    Math.max(
+      0,
+      steps.findIndex(([noted]) => noted === template?.noted),
+    ),
+  );
+  const allowed = [...places, ...(experiments.setting.shortLived ?? [])];
+  const start = earlier.findLastIndex(([, { changed = [] }]) => changed.some((place) => !allowed.includes(place)));
+  return earlier
+    .slice(start + 1)
+    .slice(-CART_STEPS_MAX)
+    .map(([noted]) => noted);
+}
+
 /** A user's own steps are those that fill a cart, and those that add the rows which the write changes, other than a stock. */
 export function usersOf(context: Context, write: number, cart: Client | null): OtherUser[][] {
   const { writes } = context.bench;
@@ -131,14 +158,23 @@ export function usersOf(context: Context, write: number, cart: Client | null): O
   const isOwn = (step: Noted): boolean =>
     [cart?.copy, writes.freshCopyOf(write)].some((copy) => copy?.steps.includes(step)) ||
     (addsTo(context, write, step, changed) && !addsTo(context, write, step, stocksOf(context, write)));
-  return template ? otherUsersOf(template.history, template, isOwn) : [];
+  const stocks = stocksOf(context, write, Infinity).map(({ place }) => place);
+  const filling = stepsInto(
+    context,
+    write,
+    changed.flatMap(({ place }) => (stocks.includes(place) ? [] : place)),
+  );
+  return template
+    ? otherUsersOf(template.history, template, isOwn, (step) => isOwn(step) || filling.includes(step))
+    : [];
 }
 
 /** A cart in the session is the same one for all of its requests, so another cart needs another session. */
 export function sessionClientsOf(context: Context, write: number): Client[] {
   const { writes } = context.bench;
   const [{ template } = {}, own] = [writes.learned[write], writes.freshCopyOf(write)];
-  const copy = template && own?.sharesSession && inNewSession(template.history, template, own.steps);
+  const steps = own ? (own.sharesSession ? own.steps : []) : stepsInto(context, write);
+  const copy = template && steps.length > 0 && inNewSession(template.history, template, steps);
   return copy ? [clientOf(context, write, copy)] : [];
 }
 

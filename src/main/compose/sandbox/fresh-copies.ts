@@ -29,8 +29,8 @@ export type FreshCopy = {
   /** Sends the steps. Null if one of them fails. */
   prepare(mark: string, fetch: Fetch): Promise<Prepared | null>;
 };
-/** All requests of the smoke test, oldest first, each with the state before it and the tables that it appended to. */
-export type History = ReadonlyMap<Noted, { state: number; appended: string[] }>;
+/** All requests of the smoke test, oldest first, each with the state before it and the tables that it appended to or changed. */
+export type History = ReadonlyMap<Noted, { state: number; appended: string[]; changed?: string[] }>;
 
 /** A mail address may name a user, and no mail leaves a sandbox. */
 const AS_SENT = { keepsRecipients: true };

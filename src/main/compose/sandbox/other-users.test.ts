@@ -131,3 +131,21 @@ test('a user who has only signed up logs in as the seeded one did', async () => 
   const users = usersOf([logIn('ada', ok({ access: ADA })), signUp('bob', ok({ access: BOB })), vote(bearer(ADA))]);
   expect((await linesOf(users?.[0]?.copies[0]))[0]).toBe('/login {"email":"bob@example.org","password":"bob-secret"}');
 });
+
+test('a wider choice of own steps is tried last, and an equal one not again', async () => {
+  const add = { target: '/cart', body: {}, headers: bearer(ADA), response: ok() };
+  const { template } = lastWriteOf([
+    logIn('ada', ok({ access: ADA })),
+    logIn('bob', ok({ access: BOB })),
+    add,
+    vote(bearer(ADA)),
+  ]);
+  const [users = []] = otherUsersOf(
+    template.history,
+    template,
+    () => false,
+    () => true,
+  );
+  const lines = await Promise.all(users.map(({ copies }) => linesOf(copies[0])));
+  expect(lines.map((sent) => sent.includes(`/cart Bearer ${NEW} {}`))).toEqual([false, true]);
+});

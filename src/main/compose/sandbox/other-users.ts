@@ -25,6 +25,9 @@ type Account = { signUp: Noted | undefined; login: Noted | undefined };
 /** `copies` are alternatives, the likeliest first. `isNew`: each of their runs creates another user. */
 export type OtherUser = { copies: FreshCopy[]; isNew: boolean };
 
+/** Whether another user needs this earlier write of their own. Each of several must select all that the previous one does. */
+type IsOwn = (earlier: Noted) => boolean;
+
 const entersPassword = ({ kind, captured }: Noted): boolean =>
   kind === 'login' && captured.status < 400 && passwordsIn(captured).length > 0;
 const createsAccount = ({ kind, captured }: Noted): boolean => kind === 'write' && isSignUp(captured);
@@ -166,34 +169,32 @@ function keyedUsersOf(history: History, write: Step, keyOf: (request: Captured) 
 }
 
 /**
- * First those who act on the smoke test's records. Then those who repeat the user's earlier writes for which `isOwn` holds,
+ * First those who act on the smoke test's records. Then those who repeat the user's earlier writes that one of `choices` selects,
  * such as the one that fills a cart.
  */
-function accountUsersOf(
-  history: History,
-  write: Noted,
-  account: Account,
-  isOwn: (earlier: Noted) => boolean,
-): OtherUser[] {
+function accountUsersOf(history: History, write: Noted, account: Account, choices: readonly IsOwn[]): OtherUser[] {
   const all = [...history.keys()];
   const own = all
     .slice(0, all.indexOf(write))
-    .filter((one) => one.kind === 'write' && isOwn(one) && userOf(accountOf(history, one)) === userOf(account));
-  return [[write], ...(own.length > 0 ? [[...own, write]] : [])].flatMap((repeated) => [
-    ...newUserOf(history, account, repeated),
-    ...(account.login ? loggedInUsersOf(history, account.login, repeated) : []),
-  ]);
+    .filter((one) => one.kind === 'write' && userOf(accountOf(history, one)) === userOf(account));
+  const chains = [[], ...choices.map((isOwn) => own.filter(isOwn))].map((steps) => [...steps, write]);
+  return chains
+    .filter(({ length }, index) => length !== chains[index - 1]?.length)
+    .flatMap((repeated) => [
+      ...newUserOf(history, account, repeated),
+      ...(account.login ? loggedInUsersOf(history, account.login, repeated) : []),
+    ]);
 }
 
 /**
  * The other users for each way in which the write may name its own: a session, and a key. Only the application knows which
  * of the two counts, so each needs a race.
  */
-export function otherUsersOf(history: History, write: Step, isOwn: (earlier: Noted) => boolean): OtherUser[][] {
+export function otherUsersOf(history: History, write: Step, ...choices: IsOwn[]): OtherUser[][] {
   const account = accountOf(history, write.noted);
   const keyOf = keyReader(history, write.noted, account);
   return [
-    ...(account === null ? [] : [accountUsersOf(history, write.noted, account, isOwn)]),
+    ...(account === null ? [] : [accountUsersOf(history, write.noted, account, choices)]),
     ...(keyOf(write.noted.captured) === '' ? [] : [keyedUsersOf(history, write, keyOf)]),
   ];
 }

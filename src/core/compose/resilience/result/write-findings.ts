@@ -139,10 +139,20 @@ const isPartOf = (minor: Sighting, whole: Sighting): boolean =>
   String([minor.kind, minor.trigger, minor.requests]) === String([whole.kind, whole.trigger, whole.requests]) &&
   whole.differences.some((one) => minor.places.includes(placeOf(one)));
 
+/** A job that is queued twice repeats the same steps as one that is retried. */
+const startsAgain = (request: Sighting, job: Sighting): boolean =>
+  advises(request, 'retry') &&
+  advises(job, 'step') &&
+  String([request.requests, request.places]) === String([job.requests, job.places]) &&
+  request.differences.every(({ store }) => store !== request.edge.to);
+
 export function writeFindingsOf(rows: readonly WriteRow[] = []): Finding[] {
   const sightings = rows
     .flatMap(({ cells }) => cells.flatMap(({ fault, weaknesses }) => weaknesses.map((one) => ({ ...one, fault }))))
-    .map((one, _, all) => ({ ...(all.find((other) => isPartOf(one, other)) ?? one), fault: one.fault }))
+    .map((one, _, all) => ({
+      ...(all.find((other) => isPartOf(one, other) || startsAgain(one, other)) ?? one),
+      fault: one.fault,
+    }))
     .toSorted((a, b) => rankOf(a) - rankOf(b));
   const causes: [Sighting, ...Sighting[]][] = [];
   for (const sighting of sightings) {
