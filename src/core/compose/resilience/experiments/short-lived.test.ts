@@ -4,12 +4,16 @@ import { at, call, inserted, Notes, updated } from './experiments.testing.ts';
 import { isEntry, shortLivedAmong } from './short-lived.ts';
 
 const [SECRET, TIME] = ['Qm9vay1zaG9wLXNlY3JldA', '2027-01-02 10:00:00'];
+const NOW_MS = 1_900_000_000_000;
 const session = updated('sessions', { id: SECRET, data: '{}', at: TIME }, { data: '{"flash":"Saved"}' });
 
 test.each<[string, Row, Row, boolean]>([
   ['a session under its secret', { id: 'x'.repeat(40), data: 'YTo0Ons=', at: 1798884000 }, { data: 'YToxOns=' }, true],
   ['a numbered session', { id: 4, sid: SECRET, data: '{"a":1}', at: TIME }, { data: '{}' }, true],
   ['a rate limit', { key: 'limit:ada', value: 'i:4;', at: TIME }, { value: 'i:5;' }, true],
+  ['a session under a digest', { id: 4, sid: `2::${'a'.repeat(64)}`, data: '{"a":1}', at: TIME }, { data: '{}' }, true],
+  ['a count that expires', { key: 'limit:ada', points: 4, expire: NOW_MS + 60_000 }, { points: 5 }, true],
+  ['a count of views', { key: 'home', views: 4, at: NOW_MS }, { views: 5 }, false],
   ['a cart whose time reads renew', { id: SECRET, items: '[4]', at: TIME }, { at: '2027-01-02 10:00:01' }, false],
   ['credits that reads use up', { key: 'ada', scopes: '[]', credits: 9, at: TIME }, { credits: 8 }, false],
   ['an order that a read completes', { id: 'ord_x', items: '[]', state: 'open', at: TIME }, { state: 'paid' }, false],
@@ -18,7 +22,7 @@ test.each<[string, Row, Row, boolean]>([
 ])('%s', (_, row, byRead, isShortLived) => {
   const change = updated('things', row, byRead);
   const entries = [change].filter((one) => isEntry(one, `sid=${SECRET}`));
-  expect(shortLivedAmong(entries, [change])).toEqual(isShortLived ? ['db: things'] : []);
+  expect(shortLivedAmong(entries, [change], NOW_MS)).toEqual(isShortLived ? ['db: things'] : []);
 });
 
 test('a request may lose its message, but none of its rows', () => {

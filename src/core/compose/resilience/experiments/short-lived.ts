@@ -9,6 +9,10 @@ import { placeOf, TIME, WORD } from './encode.ts';
 const COLUMNS_MAX = 6;
 const SECRET_LENGTH_MIN = 20;
 const RECORD_ID = /^(?:[\da-f-]{36}|[\da-f]{24}|\d+)$/i;
+/** Rails stores only a digest of the cookie. */
+const DIGEST = /^\S{0,8}[\da-f]{40,}$/;
+/** A quota for a longer period may be business data. */
+const WINDOW_MS_MAX = 3_600_000;
 const TIME_LENGTH_MAX = 35;
 
 const isTime = (value: Cell): boolean => String(value).length <= TIME_LENGTH_MAX && TIME.test(String(value));
@@ -16,22 +20,28 @@ const isTime = (value: Cell): boolean => String(value).length <= TIME_LENGTH_MAX
 const isSerialized = (value: Cell | undefined): boolean =>
   typeof value === 'string' && !WORD.test(value) && !isTime(value) && !/^[\da-f.:-]*$/.test(value);
 
-/** Whether the row is a serialized value with a time, under a name or under one of the request's `cookies`. */
+/** In seconds or milliseconds since 1970. */
+const endsSoon = (value: Cell, nowMs: number): boolean =>
+  isTime(value) && [Number(value), 1_000 * Number(value)].some((ms) => ms > nowMs && ms <= nowMs + WINDOW_MS_MAX);
+
+/** Whether the row is a few values with a time, under a name or under one of the request's `cookies`. */
 export function isEntry({ key: [name = '', more], before, after }: RowChange, cookies: string): boolean {
   const row = after ?? before ?? {};
-  const values = Object.values(row);
+  const texts = Object.values(row).map(String);
   const isNamed = more === undefined && typeof row[name] === 'string' && !RECORD_ID.test(row[name]);
-  const isSession = values.some((one) => String(one).length >= SECRET_LENGTH_MIN && cookies.includes(String(one)));
-  const hasValue = Object.entries(row).some(([column, value]) => column !== name && isSerialized(value));
-  return (isNamed || isSession) && values.length <= COLUMNS_MAX && values.some(isTime) && hasValue;
+  const isSecret = (text: string): boolean =>
+    (text.length >= SECRET_LENGTH_MIN && cookies.includes(text)) || DIGEST.test(text);
+  return (isNamed || (cookies !== '' && texts.some(isSecret))) && texts.length <= COLUMNS_MAX && texts.some(isTime);
 }
 
-/** The tables of those `entries` in which the reads after a write have replaced a serialized value. */
-export function shortLivedAmong(entries: readonly RowChange[], byReads: readonly RowChange[]): string[] {
-  const rewritten = byReads.filter(({ before, after }) =>
-    Object.entries(before ?? {}).some(
-      ([name, from]) => isSerialized(from) && isSerialized(after?.[name]) && from !== after?.[name],
-    ),
-  );
-  return [...new Set(entries.map(placeOf))].filter((place) => rewritten.map(placeOf).includes(place));
+/** The tables of those `entries` in which the reads after a write have replaced a serialized value, or raised a count that expires. */
+export function shortLivedAmong(entries: readonly RowChange[], byReads: readonly RowChange[], nowMs: number): string[] {
+  const isRewritten = ({ before, after }: RowChange): boolean =>
+    Object.entries(before ?? {}).some(([name, from]) => {
+      const to = after?.[name];
+      if (typeof from !== 'number') return isSerialized(from) && isSerialized(to) && from !== to;
+      return !isTime(from) && Number(to) > from && Object.values(after ?? {}).some((one) => endsSoon(one, nowMs));
+    });
+  const rewritten = byReads.filter(isRewritten).map(placeOf);
+  return [...new Set(entries.map(placeOf))].filter((place) => rewritten.includes(place));
 }
