@@ -18,8 +18,8 @@ import { pageOf } from '#core/compose/workload/redirect-page.ts';
 import { fromByteString } from '#core/compose/workload/shell-words.ts';
 import { labelWrites } from '#core/compose/workload/write-action.ts';
 import type { Step as ChainStep } from '#core/compose/workload/write-steps.ts';
-import { bodyOf, repeatableHeaders, type Header } from '#core/shared/input/request-spec.ts';
-import { addressedOf, addressOf, isNamed } from '../resilience/learning-notebook.ts';
+import { bodyOf, withHeaders, repeatableHeaders, type Header } from '#core/shared/input/request-spec.ts';
+import { addressedOf, addressOf, credentialsOf, isNamed } from '../resilience/learning-notebook.ts';
 import { ProjectRequest } from '../resilience/project-request.ts';
 import { freshCopiesOf, type FreshCopy, type History } from './fresh-copies.ts';
 import type { Journey, Step } from './journey.ts';
@@ -166,6 +166,20 @@ function readsAround(history: History, write: Noted, isRead: IsQuery): ProjectRe
     .flatMap(([one]) => (one && addressOf(one) !== null ? one.captured : []))
     .slice(0, READS_MAX)
     .map(requestOf);
+}
+
+/** The reads with the write's credentials. The smoke test may read only as another user. */
+export function asUserOf(
+  { template }: Pick<LearnedWrite, 'template'>,
+  reads: readonly ProjectRequest[],
+): ProjectRequest[] {
+  if (!template) return [...reads];
+  const { captured } = template.noted;
+  return reads.map((read) =>
+    read.target.service === captured.node
+      ? new ProjectRequest(withHeaders(read.spec, credentialsOf(captured)), read.target, [])
+      : read,
+  );
 }
 
 const pagesBefore = (history: History, write: Noted): string[] =>

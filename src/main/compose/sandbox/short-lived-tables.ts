@@ -20,9 +20,9 @@ export async function findShortLived({ bench, experiments, record }: Context, id
   await stores.save();
   // This loads the page to which a form redirects, even if the smoke test does not.
   await writes.messages();
-  await writes.read(idle.write);
+  for (const read of writes.ownReadsOf(idle.write)) await writes.fetch(read);
   await untilQuiet(bench, 0);
-  const shortLived = shortLivedAmong(entries, await stores.changes());
+  const shortLived = shortLivedAmong(entries, await stores.changes(), Date.now());
   if (shortLived.length === 0) return;
   record({ type: 'background', atMs: Date.now(), calls: [], shortLived });
   record({

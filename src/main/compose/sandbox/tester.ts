@@ -245,7 +245,7 @@ export class Tester {
       one > write && original && changed.length === 0 ? original.request : [],
     );
     // A public page uses no session.
-    for (const request of [...bench.writes.readsOf(write), ...inert.slice(0, 1)]) {
+    for (const request of [...bench.writes.ownReadsOf(write), ...inert.slice(0, 1)]) {
       const read = derive(this.#context, write, request, bench.writes.stateOf(write), { isRead: true });
       // A read starts none of the write's jobs, so those are not awaited.
       const { changes } = await this.#perform({ write: read, sent: [read] }, () => SETTLE_MS, 0);

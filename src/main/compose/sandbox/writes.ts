@@ -13,7 +13,7 @@ import { replacedMessageOf } from '#core/compose/workload/replaced-message.ts';
 import { ProjectRequest } from '../resilience/project-request.ts';
 import type { ResilienceOptions } from '../resilience/run-resilience.ts';
 import type { FreshCopy, Prepared, Renew } from './fresh-copies.ts';
-import type { LearnedWrite } from './learned-writes.ts';
+import { asUserOf, type LearnedWrite } from './learned-writes.ts';
 
 /** How often a throttled request is sent again, and how far apart. */
 const [THROTTLED_ATTEMPTS, THROTTLED_MS] = [30, 3_000];
@@ -262,6 +262,11 @@ export class Writes {
   readsOf(write: number): ProjectRequest[] {
     const steps = new Set(this.#entries.flatMap(({ copy }) => copy?.steps ?? []).map(({ captured }) => captured));
     return this.learned[write]?.reads((captured) => this.queries.has(captured) && !steps.has(captured)) ?? [];
+  }
+
+  /** The same, as the write's user. */
+  ownReadsOf(write: number): ProjectRequest[] {
+    return asUserOf(this.learned[write] ?? { template: null }, this.readsOf(write));
   }
 
   /** Sends the reads that may show the write's change. Each is sent twice, since a page may show a message only once. */
