@@ -353,7 +353,8 @@ class Trial {
       await gates.untilWritten(setting.stores);
       const rows = await stores.changes();
       const readBack = shown && hidden !== undefined ? asChangesOf(hidden, shown) : [];
-      const changes = [...values.encode(rows, { prepared, issued: this.#issued }), ...readBack];
+      const statuses = responses.map(({ status }) => status);
+      const changes = [...values.encode(rows, { prepared, issued: this.#issued, statuses }), ...readBack];
       for (const { call, issued } of this.#log.seen) Object.assign(call, values.receiptIn(rows, issued));
       const waitedMs = Date.now() - respondedMs;
       const draft: Experiment = {

@@ -19,6 +19,8 @@ export type Circumstances = {
   prepared?: readonly RowChange[];
   /** The cookies and tokens that the responses have issued. */
   issued?: readonly string[];
+  /** Those of the responses. */
+  statuses?: readonly (number | null)[];
 };
 
 function identityOf({ key, before, after }: RowChange): Cell {
@@ -80,7 +82,7 @@ export class Values {
   }
 
   /** Leaves out entries that expire: they are caches, sessions and locks. */
-  encode(rows: readonly RowChange[], { prepared = [], issued = [] }: Circumstances = {}): Change[] {
+  encode(rows: readonly RowChange[], { prepared = [], issued = [], statuses = [] }: Circumstances = {}): Change[] {
     const positions = new Map(
       [
         ...Map.groupBy(
@@ -105,6 +107,8 @@ export class Values {
       const op = before === null ? 'insert' : after === null ? 'delete' : 'update';
       const id = this.#idOf(positions.get(`${placeOf(row)} ${identityOf(row)}`) ?? identityOf(row));
       const cells = after === null ? {} : this.#cellsOf(before, after, newIds);
+      for (const [name, cell] of op === 'insert' ? Object.entries(cells) : [])
+        if (statuses.includes(Number(whole[name]))) cell.isStatus = true;
       const isSession = op === 'insert' && Object.values(whole).some(isIssued);
       return { store, table, op, key: id, cells, ...(isSession && { isSession }) };
     });

@@ -83,7 +83,7 @@ export class Notes {
       responses: statuses.map((status) => ({ status, isAcknowledged: status < 400 })),
       isInForce,
       calls,
-      changes: this.values.encode(rows, circumstances),
+      changes: this.values.encode(rows, { ...circumstances, statuses }),
       ...(shown && { shown: this.values.encode(shown) }),
       ...(interim && { interim: this.values.encode(interim) }),
       lateMs: 0,

@@ -12,9 +12,10 @@ import { LogIndex } from '../logs/log-index.ts';
 import type { ResilienceMessage } from '../message.ts';
 import { failsAsRead } from './bookkeeping.ts';
 import type { Difference } from './differences.ts';
-import { placeOf } from './encode.ts';
+import { placeOf, placeUsedBy } from './encode.ts';
 import { judgeFailedCheck, judgeFailedRead } from './failed-reads.ts';
 import { judgeFailedStatement } from './failed-statements.ts';
+import { attemptLogsIn } from './failure-records.ts';
 import { judgeFollowUp } from './follow-ups.ts';
 import { judgeLate, judgeRace, judgeSingle, type Judgement } from './judge.ts';
 import { judgeRetry } from './left-locks.ts';
@@ -72,6 +73,7 @@ export class Experiments {
       if (event.action === undefined || event.action.type === 'read-around')
         for (const cache of [this.#normals, this.#judgements]) cache.delete(this.parentOf(event.write));
       this.#noteJobTables(event);
+      this.#noteAttemptLogs(event);
     }
   }
 
@@ -104,6 +106,17 @@ export class Experiments {
       if (isJob && table && calls.some(isHandedOver)) this.#jobTables.add(placeOf({ store: to, table }));
     }
     if (this.#jobTables.size > known) this.#judgements.clear();
+  }
+
+  /** A job that is cut before its work still appends to such a table. */
+  #noteAttemptLogs(experiment: Experiment): void {
+    const { write, action, calls, changes } = experiment;
+    if (action?.type !== 'cut-before' || !meetsJob(this.normalOf(write), experiment)) return;
+    const normal = this.normalOf(write);
+    const earlier = calls.slice(0, calls.findIndex(({ isUnserved }) => isUnserved) + 1).map(placeUsedBy);
+    const logs = attemptLogsIn(normal.compared(changes), normal.effect).filter((place) => !earlier.includes(place));
+    for (const place of logs) this.#jobTables.add(place);
+    if (logs.length > 0) this.#judgements.clear();
   }
 
   get all(): Recorded[] {

@@ -70,3 +70,30 @@ test.each([
   const findings = writeFindingsOf(writeRowsOf(notes.experiments, 0));
   expect(findings.map(({ fix }) => fix[0]?.text)).toEqual(Array(count).fill(`resilience.write.fix.${remedy}`));
 });
+
+test.each<[string, RowChange[], number, string | null]>([
+  ['only logs its status', [], 503, null],
+  ['logs its status, and keeps its order', [order(70)], 503, 'partial-write'],
+  ['logs a success', [], 200, 'partial-write'],
+])('a failed request that %s', (_, rows, status, kind) => {
+  const logged = (code: number) => inserted('requests', { id: 9, code });
+  const notes = new Notes([{ request: 'POST /', appended: [] }]).learn(0, { rows: [...NORMAL, logged(200)] });
+  expect(notes.experiments.judge(notes.run(CUT, { rows: [...rows, logged(status)], statuses: [503] })).kind).toBe(kind);
+});
+
+test.each<[string, Row, string, string | null]>([
+  ['records its failed attempt', {}, 'FAILURE', null],
+  ['records two successes', {}, 'SUCCESS', 'repeated-write'],
+  ['leaves another row for its order', { order_id: 3 }, 'PENDING', 'repeated-write'],
+])('a job that is retried, and %s', (_, more, first, kind) => {
+  const result = (id: number, state = 'SUCCESS') => inserted('results', { id, state, ...more });
+  const [work, log] = [call('UPDATE items', { isJob: true }), call('INSERT results', { isJob: true })];
+  const notes = new Notes([{ request: 'POST /', appended: [] }]).learn(0, {
+    rows: [stock(0), result(8)],
+    calls: [work, log],
+  });
+  const calls = [{ ...work, isUnserved: true as const }, log, work, log];
+  expect(notes.experiments.judge(notes.run(CUT, { rows: [stock(0), result(8, first), result(9)], calls })).kind).toBe(
+    kind,
+  );
+});

@@ -1,4 +1,5 @@
 /** Recognizes the new rows that a failed request has marked as such. `usual` are the changes of requests without a fault. Pure. */
+import { isKeyName } from '#protocol/store-reading.ts';
 import type { Change, ChangedCell } from '../recording/experiment-events.ts';
 import { placeOf } from './encode.ts';
 
@@ -24,3 +25,30 @@ export const recordsFailure = (row: Change, usual: readonly Change[]): boolean =
     usual,
     (own, other) => Boolean(own.isLabel && other.isLabel && !own.isNumbered) && own.to !== other.to,
   );
+
+/** The tables in which a new row has the response's status, where it usually has that of a success. They log the requests. */
+export const requestLogsIn = (changes: readonly Change[], usual: readonly Change[]): string[] =>
+  changes
+    .filter((row) =>
+      Object.entries(row.cells).some(
+        ([name, { isStatus, to }]) =>
+          isStatus &&
+          usual.some(
+            ({ cells: { [name]: cell }, ...one }) => placeOf(one) === placeOf(row) && cell?.isStatus && cell.to !== to,
+          ),
+      ),
+    )
+    .map(placeOf);
+
+/**
+ * The tables in which a job has recorded a failed attempt, beside the `usual` row. If that row refers to nothing, it only
+ * says that a job has run. One that does, such as a payment, is a result.
+ */
+export function attemptLogsIn(changes: readonly Change[], usual: readonly Change[]): string[] {
+  const refers = ({ cells }: Change): boolean =>
+    Object.keys(cells).some((name) => isKeyName(name) && !/^_?id$/i.test(name));
+  return changes
+    .filter((row) => recordsFailure(row, usual) && !refers(row))
+    .map(placeOf)
+    .filter((place) => changes.some((row) => placeOf(row) === place && !recordsFailure(row, usual)));
+}

@@ -4,7 +4,7 @@ import type { Change, Experiment } from '../recording/experiment-events.ts';
 import type { WeaknessKind } from '../weakness-kind.ts';
 import { columnOf, compareCounts, differencesOf, volatileColumns, type Difference } from './differences.ts';
 import { placeOf, tableOf } from './encode.ts';
-import { isWithdrawn, recordsFailure } from './failure-records.ts';
+import { isWithdrawn, recordsFailure, requestLogsIn } from './failure-records.ts';
 import { lastingCallIn } from './lasting-calls.ts';
 import { callKey, isOnlyStamped, isWrite, type NormalOutcome, type UsualCall } from './normal-outcome.ts';
 import { isUpdatedByJob, messageInDoubt, occurrencesOf } from './points.ts';
@@ -140,6 +140,16 @@ function isBypassed(normal: NormalOutcome, unserved: readonly UsualCall[], one: 
   );
 }
 
+/** Returns whether a surplus consists of rows that record a failure. */
+function recordsIn(changes: readonly Change[], usual: readonly Change[]): (one: Difference) => boolean {
+  const records = changes.filter((change) => recordsFailure(change, usual)).map(placeOf);
+  return (one) =>
+    one.op === 'insert' &&
+    one.type === 'extra' &&
+    one.column === undefined &&
+    one.seen - one.expected <= records.filter((place) => place === placeOf(one)).length;
+}
+
 export function split(all: Difference[], counts: (difference: Difference) => boolean): Omit<Judgement, 'kind'> {
   return { differences: all.filter(counts), remarks: all.filter((difference) => !counts(difference)) };
 }
@@ -151,6 +161,7 @@ export function judgeSingle(normal: NormalOutcome, experiment: Experiment): Judg
   seen.changes = withoutVersions(normal, experiment, seen.changes);
   const [transient, unserved] = [transientIn(normal.calls, seen.changes), unservedIn(normal, experiment)];
   const scope = scopeOf([...expected.changes, ...transient]);
+  for (const log of requestLogsIn(seen.changes, expected.changes)) scope.delete(log);
   const halfway = scopeOf(transient.filter(({ table }) => unserved.some((call) => tableOf(call) === table)));
   const isCounter = (difference: Difference): boolean =>
     difference.op === 'insert' &&
@@ -244,13 +255,9 @@ export function judgeRace(
   const [seen, acknowledged] = [outcomeIn(experiment), acknowledgedIn(experiment)];
   const usual = references.flatMap((reference) => outcomeIn(reference).changes);
   const scope = scopeOf([...usual, ...normals.flatMap(({ calls }) => transientIn(calls, seen.changes))]);
+  for (const log of requestLogsIn(seen.changes, usual)) scope.delete(log);
   const hasLoser = acknowledged.length < experiment.sent.length;
-  const records = seen.changes.filter((change) => hasLoser && recordsFailure(change, usual)).map(placeOf);
-  const isRecord = (one: Difference): boolean =>
-    one.op === 'insert' &&
-    one.type === 'extra' &&
-    one.column === undefined &&
-    one.seen - one.expected <= records.filter((place) => place === placeOf(one)).length;
+  const isRecord = recordsIn(hasLoser ? seen.changes : [], usual);
   const nothing = { ...experiment, sent: [], changes: [], calls: [] };
   const alone = experiment.sent.map((write) =>
     references

@@ -192,7 +192,11 @@ export function patienceMs(
     if (hasWaited) return briefMs;
     if (hasJobs(normal) && (hasTraces || usesBroker(normal) || (isKill && mayHaveStoredJob(normal, experiment))))
       return longMs;
-    return isKnown ? briefMs : (arrivalMs ?? Math.max(briefMs, meetsJob(normal, experiment) ? RETRY_MS : SUSPICION_MS));
+    // A sweep may queue a job that its request could not.
+    const mayRetry =
+      meetsJob(normal, experiment) ||
+      (kind !== 'partial-write' && hasJobs(normal) && unservedIn(normal, experiment).some(({ isJob }) => isJob));
+    return isKnown ? briefMs : (arrivalMs ?? Math.max(briefMs, mayRetry ? RETRY_MS : SUSPICION_MS));
   }
   if (!hasJobs(normal)) return 0;
   if (!experiment.responses.some(({ isAcknowledged }) => isAcknowledged))

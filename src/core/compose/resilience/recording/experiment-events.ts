@@ -34,6 +34,8 @@ const cell = z.object({
   masked: number.exactOptional(),
   /** JSON without its times and generated ids. */
   outline: number.exactOptional(),
+  /** In a new row, it equals the status of a response. */
+  isStatus: flag,
   /** Equal for two updates that replace the same words and digits, however those are formatted. */
   edit: number.exactOptional(),
   /** How far a number has moved. */

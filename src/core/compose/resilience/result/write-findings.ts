@@ -31,12 +31,16 @@ const waiterOf = ({ requests, trigger }: Sighting): string | undefined =>
 const windowOf = (one: Sighting): string =>
   JSON.stringify([one.kind, waiterOf(one), edgeText(one.edge), one.when.values?.['command']]);
 
+/** A lost update of a stock also sells its last item twice. */
+const isSameAtLimit = (a: Sighting, b: Sighting): boolean =>
+  [a, b].some(({ setup }) => setup === 'last-item') && [a, b].every((one) => advises(one, 'update') && !one.isShared);
+
 /** A write that waits at one call loses to several others, or to its own job, and one change keeps them all out. A unique constraint stops no deletion. */
 const isSameWindow = (a: Sighting, b: Sighting): boolean =>
   a.kind === 'race' &&
   windowOf(a) === windowOf(b) &&
   !['duplicate', 'orphan'].every((name) => advises(a, name) || advises(b, name)) &&
-  (String(a.places) === String(b.places) || a.places.some((place) => b.places.includes(place)));
+  (String(a.places) === String(b.places) || a.places.some((place) => b.places.includes(place)) || isSameAtLimit(a, b));
 
 /** A client that sends a single call again does so for every write. A whole transaction is retried by the write's own code. */
 const isResent = ({ kind, when }: Sighting): boolean =>
