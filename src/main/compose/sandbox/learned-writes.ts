@@ -7,6 +7,7 @@ import { templateOf } from '#core/compose/workload/carried-values.ts';
 import { hasOwnIdentity } from '#core/compose/workload/delivery-identity.ts';
 import { parseJson } from '#core/compose/workload/json-text.ts';
 import {
+  credentialsOf,
   isCredentialWrite,
   kindOf,
   pathOf,
@@ -18,8 +19,8 @@ import { pageOf } from '#core/compose/workload/redirect-page.ts';
 import { fromByteString } from '#core/compose/workload/shell-words.ts';
 import { labelWrites } from '#core/compose/workload/write-action.ts';
 import type { Step as ChainStep } from '#core/compose/workload/write-steps.ts';
-import { bodyOf, withHeaders, repeatableHeaders, type Header } from '#core/shared/input/request-spec.ts';
-import { addressedOf, addressOf, credentialsOf, isNamed } from '../resilience/learning-notebook.ts';
+import { bodyOf, repeatableHeaders, withHeaders, type Header } from '#core/shared/input/request-spec.ts';
+import { addressedOf, addressOf, isNamed } from '../resilience/learning-notebook.ts';
 import { ProjectRequest } from '../resilience/project-request.ts';
 import { freshCopiesOf, type FreshCopy, type History } from './fresh-copies.ts';
 import type { Journey, Step } from './journey.ts';
