@@ -26,7 +26,8 @@ test.each([
   ['the old value', { title: 'New title' }, { title: 'Old title' }],
   ['another word', { status: 'saved' }, { status: 'queued' }],
   ['a lost id', 'Order 17 placed', 'Order null placed'],
-  ['a reservation', 'Order placed', 'Order placed, but late'],
+  ['a lost name', 'Saved as my-post', 'Saved as undefined'],
+  ['a reservation', 'Order placed.', 'Order placed, but late'],
   ['a warning alone', {}, { warning: 'Mail is slow' }],
   ['a further script', page('toast("All saved")'), page('toast("All saved"); toast("Mail is slow")')],
 ])('a response with %s still claims a success', (_, success, body) => expect(messageIn(success, body)).toEqual([]));

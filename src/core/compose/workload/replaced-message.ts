@@ -31,6 +31,12 @@ function textsOf(body: string): string[] {
       : textsIn(json ?? body);
 }
 
+/** It may add a reservation, or have lost a value that it usually names. */
+const stillSays = (piece: string, usual: string): boolean =>
+  saysTheSame(piece, usual) ||
+  piece.startsWith(usual.replace(/[.!]$/, '')) ||
+  saysTheSame(usual, piece.replaceAll(/\S*\b(?:null|undefined|None)\b\S*/g, '0'));
+
 /** The sentences of `body`, if nothing is left of what `success` says. What only echoes the `request` says nothing. */
 export function replacedMessageOf(body: string, success: string, request: string): string[] {
   const sent = delimited(request);
@@ -41,7 +47,6 @@ export function replacedMessageOf(body: string, success: string, request: string
       .flatMap(piecesOf)
       .filter(Boolean),
   );
-  const isReplaced =
-    usual.length > 0 && !usual.some((one) => own.some((piece) => saysTheSame(piece, one) || piece.startsWith(one)));
+  const isReplaced = usual.length > 0 && !usual.some((one) => own.some((piece) => stillSays(piece, one)));
   return isReplaced ? own.filter((piece) => SENTENCE.test(piece)) : [];
 }

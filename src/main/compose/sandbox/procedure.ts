@@ -41,6 +41,7 @@ import type { Gap } from './two-clients.ts';
 import { afterLaterWrites, inState, onSameRecord } from './variants.ts';
 
 const COUNTER_REPEATS = 6;
+const DAY_MS = 86_400_000;
 
 export class Procedure {
   readonly #context: Context;
@@ -245,11 +246,10 @@ export class Procedure {
     const moved = amountsMovedAgain(normal, inTurn);
     if (isDeletion ? !deletesAgain(normal, inTurn) : moved.length === 0) return;
     await this.#tester.refer({ write, sent: [write] });
-    const [rows, body] = [
-      await bench.stores.changes(),
-      atob(bench.writes.learned[write]?.original?.request.spec.body ?? ''),
-    ];
-    if (!isDeletion && !moved.some((one) => isDueOnce(one, rows, body))) return;
+    const { address = '', body } = bench.writes.learned[write]?.original?.request.spec ?? {};
+    const request = `${address.replace(/^[^?]*/, '')} ${atob(body ?? '')}`;
+    const [rows, tomorrow] = [await bench.stores.changes(), new Date(Date.now() + DAY_MS).toISOString()];
+    if (!isDeletion && !moved.some((one) => isDueOnce(one, rows, request, tomorrow))) return;
     const again = inState(this.#context, write, await bench.stores.save(), { isLate: true });
     await this.#tester.test({ write: again, sent: [again] });
   }

@@ -1,4 +1,5 @@
 /** PHP and others serve one request of a session at a time, which hides every race. The second request then needs a session of its own. */
+import { requestsOf } from '#core/compose/resilience/experiments/conditions.ts';
 import { tableOf } from '#core/compose/resilience/experiments/encode.ts';
 import type { Experiment } from '#core/compose/resilience/recording/experiment-events.ts';
 import { headerOf } from '#core/compose/workload/learned-requests.ts';
@@ -33,19 +34,17 @@ export class SessionLocks {
 
   /** Runs the race in as many sessions as it needs. Returns false unless both writes are valid. */
   async run(pair: Pair, race: Race): Promise<boolean> {
+    const { experiments } = this.#context;
+    const requests = requestsOf(experiments, { sent: pair }).toSorted().join('\n');
     const apart = async (): ReturnType<Race> => {
       const moved = await this.#inTwoSessions(pair);
-      return moved && race(...moved);
+      const held = moved && (await race(...moved));
+      if (held) this.#isHidden.set(requests, false);
+      return held;
     };
     if (this.#areInUse && (await apart())) return true;
     const together = await race(...pair);
     if (together === null) return false;
-    const { experiments } = this.#context;
-    const requests = experiments
-      .writesIn({ write: pair[0], sent: pair })
-      .map((one) => experiments.setting.writes[one]?.request ?? '')
-      .join('\n');
-    if (['users', 'sessions'].includes(experiments.setupOf(pair[0]) ?? '')) this.#isHidden.set(requests, false);
     if (!this.#mayHide(together)) return true;
     if (this.#areInUse) this.#isHidden.set(requests, this.#isHidden.get(requests) ?? true);
     else if (!this.#compared.has(requests)) {
@@ -77,7 +76,8 @@ export class SessionLocks {
     const { steps = [] } = bench.writes.freshCopyOf(other) ?? {};
     const state = bench.writes.stateOf(write);
     // What the steps leave in a session is used up, so each experiment needs a new one.
-    const rival = steps.length > 0 && other === write && inNewSession(template.history, template, steps);
+    const isOnSameRecord = other === write && template.carried.every(({ source }) => !steps.includes(source));
+    const rival = steps.length > 0 && isOnSameRecord && inNewSession(template.history, template, steps);
     const renew = steps.length === 0 && (await logIn(bench, experiments.parentOf(other), state));
     const session = rival ? { rival } : renew && { renew };
     if (!session) return null;

@@ -121,9 +121,7 @@ function repeatedValuesIn(table: Table, expected: Change[], seen: Change[]): Dif
   return Object.keys(expected[0]?.cells ?? {}).flatMap((column): Difference | [] => {
     const [wanted = [], found = []] = [expected, seen].map((rows) => rows.flatMap(({ cells }) => cells[column] ?? []));
     const repeat = found.findLast(({ to }, index) => found.findIndex((one) => one.to === to) < index);
-    const lost = wanted.findLast(
-      ({ to, masked, outline }) => masked !== STAMP && outline === undefined && found.every((one) => one.to !== to),
-    );
+    const lost = wanted.findLast(({ to, masked }) => masked !== STAMP && found.every((one) => one.to !== to));
     const hasFewer = new Set(found.map(({ to }) => to)).size < new Set(wanted.map(({ to }) => to)).size;
     return repeat && lost && hasFewer
       ? { ...table, type: 'value', op: 'insert', column, expected: lost, seen: repeat }

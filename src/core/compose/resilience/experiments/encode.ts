@@ -135,14 +135,14 @@ export class Values {
         // In a young database a counter often equals an id, and masking it would hide a lost update.
         const mayRefer = before === null || typeof to === 'string' || isKeyName(name);
         const masked = mayRefer && to !== null ? withoutIds(String(to), newIds) : null;
-        const [edit, outline] = [editOf(from, to), outlineOf(from, to)];
+        const [edit, outline] = [editOf(from, to), this.#outlineOf(from, to, newIds)];
         const cell = {
           ...(before !== null && { from: this.#idOf(from) }),
           to: this.#idOf(to),
           ...(before !== null && from === null && { wasNull: true as const }),
           ...(typeof from !== 'string' && Boolean(from) && { wasSet: true as const }),
           ...(masked !== null && { masked: this.#idOf(masked) }),
-          ...(outline !== null && { outline: this.#idOf(withoutIds(outline, newIds) ?? outline) }),
+          ...(outline !== null && { outline }),
           ...(edit !== null && { edit: this.#idOf(edit) }),
           ...(typeof from === 'number' && typeof to === 'number' && { by: Number((to - from).toPrecision(12)) }),
           ...((typeof to === 'boolean' || (typeof to === 'string' && WORD.test(to))) && { isLabel: true as const }),
@@ -153,6 +153,13 @@ export class Values {
         return [name, cell];
       }),
     );
+  }
+
+  #outlineOf(from: Cell, to: Cell, newIds: ReadonlySet<string>): NonNullable<ChangedCell['outline']> | null {
+    const outline = outlineOf(to);
+    if (outline === null) return null;
+    if (outline === outlineOf(from)) return 'same';
+    return { to: this.#idOf(outline), masked: this.#idOf(withoutIds(outline, newIds) ?? outline) };
   }
 
   #idOf(value: Cell): number {

@@ -19,7 +19,7 @@ import { attemptLogsIn } from './failure-records.ts';
 import { judgeFollowUp } from './follow-ups.ts';
 import { judgeLate, judgeRace, judgeSingle, type Judgement } from './judge.ts';
 import { judgeRetry } from './left-locks.ts';
-import { NormalOutcome, pointKey, type Setting } from './normal-outcome.ts';
+import { isWrite, NormalOutcome, pointKey, type Setting } from './normal-outcome.ts';
 import { comparesReads, isRace, meetsJob } from './points.ts';
 import { judgeRenewedKey } from './renewed-keys.ts';
 import { judgeLag, judgeReplicas } from './replicas.ts';
@@ -48,6 +48,8 @@ export class Experiments {
   /** By the write whose state they start from. */
   readonly #all = new Map<number, Recorded[]>();
   readonly #jobTables = new Set<string>();
+  /** The writes that change only a session, and were learned before its table was recognized. They keep comparing it. */
+  readonly #inSession = new Set<number>();
   readonly #normals = new Map<number, NormalOutcome>();
   /** By learned write, until it gets another experiment without a fault. */
   readonly #judgements = new Map<number, WeakMap<Experiment, Judgement>>();
@@ -87,6 +89,10 @@ export class Experiments {
   }
 
   #addBackground({ calls, queues = [], shortLived = [] }: EventOf<'background'>): void {
+    for (const write of shortLived.length > 0 ? this.setting.writes.keys() : []) {
+      const places = this.normalOf(write).effect.map(placeOf);
+      if (places.length > 0 && places.every((place) => shortLived.includes(place))) this.#inSession.add(write);
+    }
     for (const queue of queues) this.#jobTables.add(queue);
     this.setting = {
       ...this.setting,
@@ -108,12 +114,15 @@ export class Experiments {
     if (this.#jobTables.size > known) this.#judgements.clear();
   }
 
-  /** A job that is cut before its work still appends to such a table. */
+  /** A job that is cut before its work still appends to such a table. Its other results show whether it has worked twice. */
   #noteAttemptLogs(experiment: Experiment): void {
     const { write, action, calls, changes } = experiment;
     if (action?.type !== 'cut-before' || !meetsJob(this.normalOf(write), experiment)) return;
     const normal = this.normalOf(write);
-    const earlier = calls.slice(0, calls.findIndex(({ isUnserved }) => isUnserved) + 1).map(placeUsedBy);
+    const made = calls.slice(0, calls.findIndex(({ isUnserved }) => isUnserved) + 1).filter(isWrite);
+    const results = normal.effect.map(placeOf);
+    if (!made.some((call) => call.isJob && results.includes(placeUsedBy(call)))) return;
+    const earlier = made.map(placeUsedBy);
     const logs = attemptLogsIn(normal.compared(changes), normal.effect).filter((place) => !earlier.includes(place));
     for (const place of logs) this.#jobTables.add(place);
     if (logs.length > 0) this.#judgements.clear();
@@ -176,7 +185,7 @@ export class Experiments {
     const normal =
       this.#normals.get(write) ??
       new NormalOutcome(
-        this.setting,
+        this.#inSession.has(write) ? { ...this.setting, shortLived: [] } : this.setting,
         this.like({ write, sent: [write] }),
         this.like({ write, sent: [] }),
         this.like({ write, sent: [write, write] })[0],

@@ -46,7 +46,9 @@ export const requestLogsIn = (changes: readonly Change[], usual: readonly Change
  */
 export function attemptLogsIn(changes: readonly Change[], usual: readonly Change[]): string[] {
   const refers = ({ cells }: Change): boolean =>
-    Object.keys(cells).some((name) => isKeyName(name) && !/^_?id$/i.test(name));
+    Object.entries(cells).some(
+      ([name, { masked }]) => (isKeyName(name) || masked !== undefined) && !/^_?id$/i.test(name),
+    );
   return changes
     .filter((row) => recordsFailure(row, usual) && !refers(row))
     .map(placeOf)

@@ -7,7 +7,7 @@ import { placeOf, tableOf } from './encode.ts';
 import { isWithdrawn, recordsFailure, requestLogsIn } from './failure-records.ts';
 import { lastingCallIn } from './lasting-calls.ts';
 import { callKey, isOnlyStamped, isWrite, type NormalOutcome, type UsualCall } from './normal-outcome.ts';
-import { isUpdatedByJob, messageInDoubt, occurrencesOf } from './points.ts';
+import { isInsert, isUpdatedByJob, messageInDoubt, occurrencesOf } from './points.ts';
 import type { Cause } from './write-row.ts';
 import { transientIn } from './undone-steps.ts';
 import { withoutVersions } from './versions.ts';
@@ -127,7 +127,13 @@ function isBypassed(normal: NormalOutcome, unserved: readonly UsualCall[], one: 
   const polls = new Set(normal.setting.background.map(callKey));
   const isPolled = normal.repeats[0]?.calls.some((call) => polls.has(callKey(call)) && tableOf(call) === one.table);
   const work = normal.calls.filter((call) => call.isJob && call.write && tableOf(call) !== one.table);
-  const isMissing = one.op === 'insert' && one.expected === 1 && one.seen === 0;
+  const inserts = normal.calls.filter((call) => isInsert(call) && tableOf(call) === one.table);
+  const isMissing =
+    inserts.length > 0 &&
+    inserts.every(({ isJob }) => !isJob) &&
+    one.op === 'insert' &&
+    one.expected === 1 &&
+    one.seen === 0;
   const hasOtherQueue = normal.calls.some(
     (call) => !call.isJob && (normal.isQueue(call.to) || normal.isUnreadable(call.to)),
   );

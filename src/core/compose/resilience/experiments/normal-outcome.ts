@@ -140,11 +140,9 @@ export class NormalOutcome {
       ),
     );
     const places = new Set(this.effect.map(placeOf));
-    // If reads stand for the outcome, then it lies in a session.
     const holdsOutcome = (change: Change): boolean =>
-      setting.shortLived?.includes(placeOf(change))
-        ? second?.shown !== undefined
-        : places.has(placeOf(change)) || replacesRows(this.calls, change);
+      places.has(placeOf(change)) ||
+      (replacesRows(this.calls, change) && !setting.shortLived?.includes(placeOf(change)));
     this.touched = new Set(two.flatMap((change) => (holdsOutcome(change) ? [] : change.table)));
     this.lateMs = Math.max(first?.lateMs ?? 0, second?.lateMs ?? 0);
   }
@@ -191,14 +189,12 @@ export class NormalOutcome {
 
   #generalized(changes: readonly Change[]): Change[] {
     return this.#interchangeable.unnamed(changes).map((change) => {
-      const outlined = Object.entries(change.cells).flatMap(([name, cell]): [string, ChangedCell][] =>
-        cell.outline !== undefined && this.#outlined.has(columnOf(change, name))
-          ? [[name, { ...cell, masked: cell.outline }]]
-          : [],
-      );
-      return outlined.length === 0
-        ? change
-        : { ...change, cells: { ...change.cells, ...Object.fromEntries(outlined) } };
+      if (Object.values(change.cells).every(({ outline }) => outline === undefined)) return change;
+      const cells = Object.entries(change.cells).flatMap(([name, cell]): [string, ChangedCell][] => {
+        const outline = this.#outlined.has(columnOf(change, name)) ? cell.outline : undefined;
+        return outline === 'same' ? [] : [[name, { ...cell, ...outline }]];
+      });
+      return { ...change, cells: Object.fromEntries(cells) };
     });
   }
 

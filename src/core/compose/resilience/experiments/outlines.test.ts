@@ -54,3 +54,17 @@ test.each([
     kind,
   );
 });
+
+test('a second delivery may renew the time in its JSON', () => {
+  const paid = () => ({ state: 'paid', at: now() });
+  const normal = newNotes().learn(0, edit({}, paid()), edit({}, paid()));
+  const { changes } = normal.run({ write: 1, sent: [0] }, edit(paid(), paid()));
+  expect(normal.experiments.normalOf(0).compared(changes)).toEqual([]);
+});
+
+test('a number in it may equal a new id by chance', () => {
+  const after = (id: number) => ({ rows: [inserted('lines', { id }), ...edit({}, { quantity: 2, at: now() }).rows] });
+  const notes = newNotes().learn(0, after(2), after(2));
+  const retried = notes.run({ write: 0, sent: [0], action: at('cut-before', call('COMMIT')) }, after(3));
+  expect(notes.experiments.judge(retried).kind).toBeNull();
+});

@@ -9,9 +9,8 @@ const GENERATED = [
 
 const withoutGenerated = (text: string): string => GENERATED.reduce((rest, form) => rest.replaceAll(form, '*'), text);
 
-/** Null unless `to` is an object or a list with such a part, and differs from `from` in more than those. */
-export function outlineOf(from: Cell, to: Cell): string | null {
-  if (typeof to !== 'string' || !/^[[{]/.test(to)) return null;
-  const outline = withoutGenerated(to);
-  return outline === to || outline === withoutGenerated(String(from)) ? null : outline;
+/** Null unless the value is an object or a list with such a part. */
+export function outlineOf(value: Cell): string | null {
+  const outline = typeof value === 'string' && /^[[{]/.test(value) ? withoutGenerated(value) : null;
+  return outline === value ? null : outline;
 }

@@ -143,6 +143,8 @@ export function matters(normal: NormalOutcome, { calls, last }: Unit): boolean {
   const { effect, touched, setting } = normal;
   if (!setting.stores.includes(last.to)) return normal.isUnreadable(last.to);
   if (normal.isQueue(last.to)) return hasJobs(normal);
+  // Reads cannot say in which store the outcome lies that they stand for.
+  if (normal.repeats[1]?.shown && calls.some((call) => normal.mayExpire(call))) return true;
   const isTouch = (call: UsualCall): boolean => endsTransaction(call) || touched.has(tableOf(call));
   return effect.some(({ store }) => store === last.to) && !calls.every(isTouch);
 }

@@ -5,17 +5,18 @@ import { amountsMovedAgain, isDueOnce } from './second-transitions.ts';
 test.each([
   ['the amount of its record', { amount: '12.50', state: 'open' }, 12.5, '', true],
   ['an amount that it names', { amount: '12.50', state: 'open' }, 12.5, '{"amount":12.5}', false],
+  ['the price of another period', { amount: 9, state: 'open', until: '2027-01-01' }, -9, '', false],
   ['a fee', { amount: 80, state: 'open' }, -5, '', false],
   ['what is only an id of its record', { user_id: 5, state: 'open' }, -5, '', false],
   ['one credit', { priority: 1, state: 'open' }, -1, '', false],
   ['a price, and only fills a name', { amount: 5, state: null }, -5, '', false],
 ])('a repeat that moves %s', (_, record, by, body, isWrong) => {
   const after = (times: number) => [
-    updated('orders', { id: 7, ...record }, { state: 'closed' }),
+    updated('orders', { id: 7, ...record }, { state: 'closed', ...('until' in record && { until: '2027-02-01' }) }),
     updated('users', { id: 1, credit: 100.1 }, { credit: 100.1 + times * by }),
   ];
   const notes = new Notes([{ request: 'POST /orders/*/close', appended: [] }]).learn(0, { rows: after(1) });
   const inTurn = notes.run({ write: 0, sent: [0, 0] }, { rows: after(2) });
   const moved = amountsMovedAgain(notes.experiments.normalOf(0), inTurn);
-  expect(moved.map((one) => isDueOnce(one, after(1), body))).toEqual([isWrong]);
+  expect(moved.map((one) => isDueOnce(one, after(1), body, '2027-01-03'))).toEqual([isWrong]);
 });

@@ -29,14 +29,25 @@ export function amountsMovedAgain(normal: NormalOutcome, inTurn: Experiment): Mo
 }
 
 /**
- * Whether the record itself holds the amount, which is then due only once. One that the request's `body` names may be an
- * instalment, and a record holds a one by chance. `rows` are the changes of one write.
+ * Whether the record itself holds the amount, which is then due only once. One that the `request` names may be an
+ * instalment, and a record holds a one by chance. A write that sets a date after `tomorrow` may buy another period.
+ * `rows` are the changes of one write.
  */
-export function isDueOnce({ by, records }: Moved, rows: readonly RowChange[], body: string): boolean {
+export function isDueOnce(
+  { by, records }: Moved,
+  rows: readonly RowChange[],
+  request: string,
+  tomorrow: string,
+): boolean {
   const equals = (value: unknown): boolean => Math.abs(Math.abs(Number(value)) - Math.abs(by)) < TOLERANCE;
   const cells = rows
     .filter((row) => records.includes(placeOf(row)))
-    .flatMap(({ before }) => Object.entries(before ?? {}));
-  const named = body.match(/\b\d+(?:\.\d+)?\b/g) ?? [];
-  return ![1, ...named].some(equals) && cells.some(([name, value]) => !isKeyName(name) && equals(value));
+    .flatMap(({ before, after }) =>
+      Object.entries(before ?? {}).map(([name, from]) => ({ name, from, to: after?.[name] })),
+    );
+  const renews = cells.some(
+    ({ from, to }) => from !== to && /^\d{4}-\d\d-\d\d/.test(String(to)) && String(to) > tomorrow,
+  );
+  const named = request.match(/\b\d+(?:\.\d+)?\b/g) ?? [];
+  return !renews && ![1, ...named].some(equals) && cells.some(({ name, from }) => !isKeyName(name) && equals(from));
 }

@@ -35,3 +35,16 @@ test('a request may lose its message, but none of its rows', () => {
   );
   expect(kinds).toEqual([null, 'partial-write']);
 });
+
+test('a table is compared if the write changes a column that no read does', () => {
+  const cart = { id: SECRET, items: '[]', page: '/home', at: TIME };
+  expect(
+    shortLivedAmong([updated('carts', cart, { items: '[4]' })], [updated('carts', cart, { page: '/cart' })], 0),
+  ).toEqual([]);
+});
+
+test('an earlier write that changes only its session keeps that outcome', () => {
+  const notes = new Notes([{ request: 'POST /cart', appended: [] }]).learn(0, { rows: [session] });
+  notes.record({ type: 'background', atMs: 0, calls: [], shortLived: ['db: sessions'] });
+  expect(notes.experiments.normalOf(0).effect).toHaveLength(1);
+});

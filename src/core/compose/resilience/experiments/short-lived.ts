@@ -3,6 +3,7 @@
  * message or a rate limit is no part of what a request was sent for. Pure.
  */
 import type { Cell, RowChange } from '#protocol/store-changes.ts';
+import { columnOf } from './differences.ts';
 import { placeOf, TIME, WORD } from './encode.ts';
 
 /** A key, a value and a time, and perhaps a user with an address. */
@@ -42,6 +43,16 @@ export function shortLivedAmong(entries: readonly RowChange[], byReads: readonly
       if (typeof from !== 'number') return isSerialized(from) && isSerialized(to) && from !== to;
       return !isTime(from) && Number(to) > from && Object.values(after ?? {}).some((one) => endsSoon(one, nowMs));
     });
-  const rewritten = byReads.filter(isRewritten).map(placeOf);
-  return [...new Set(entries.map(placeOf))].filter((place) => rewritten.includes(place));
+  const rewritten = byReads.filter(isRewritten);
+  // A column that only the write changes, such as a key's credits, is its business.
+  const columns = new Set(byReads.flatMap(updatedIn));
+  return [...Map.groupBy(entries, placeOf)].flatMap(([place, own]) =>
+    rewritten.map(placeOf).includes(place) && own.flatMap(updatedIn).every((one) => columns.has(one)) ? place : [],
+  );
 }
+
+/** Other than times. */
+const updatedIn = (row: RowChange): string[] =>
+  Object.entries(row.after ?? {}).flatMap(([name, to]) =>
+    row.before && row.before[name] !== to && !isTime(to) ? columnOf(row, name) : [],
+  );

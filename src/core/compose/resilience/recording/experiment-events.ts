@@ -32,8 +32,8 @@ const cell = z.object({
   to: number,
   /** `to` without the ids that the experiment has created, if it holds any. */
   masked: number.exactOptional(),
-  /** JSON without its times and generated ids. */
-  outline: number.exactOptional(),
+  /** JSON without its times and generated ids. `same`: only those have changed. */
+  outline: z.union([z.literal('same'), z.object({ to: number, masked: number })]).exactOptional(),
   /** In a new row, it equals the status of a response. */
   isStatus: flag,
   /** Equal for two updates that replace the same words and digits, however those are formatted. */
