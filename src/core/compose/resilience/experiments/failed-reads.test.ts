@@ -142,6 +142,9 @@ test.each([
 ])('a job leaves a column empty after a failed read of %s', (to, kind) => {
   const [insert, lookup] = [call('INSERT users'), call('SELECT users', { ...JOB, to })];
   const notes = learned([insert, lookup, call('UPDATE users', JOB)], [inserted('users', { id: 1, avatar: '/a.png' })]);
-  const seen = { rows: [inserted('users', { id: 1, avatar: null })], calls: [insert, { ...lookup, isUnserved: true as const }] };
+  const seen = {
+    rows: [inserted('users', { id: 1, avatar: null })],
+    calls: [insert, { ...lookup, isUnserved: true as const }],
+  };
   expect(notes.experiments.judge(notes.run({ write: 0, sent: [0], action: cutOf(lookup) }, seen)).kind).toBe(kind);
 });

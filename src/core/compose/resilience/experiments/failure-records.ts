@@ -1,6 +1,8 @@
 /** Recognizes the new rows that a failed request has marked as such. `usual` are the changes of requests without a fault. Pure. */
 import { isKeyName } from '#protocol/store-reading.ts';
 import type { Change, ChangedCell } from '../recording/experiment-events.ts';
+import { STATUS } from '../recording/response-shape.ts';
+import type { Difference } from './differences.ts';
 import { placeOf } from './encode.ts';
 
 function differsFromAll(
@@ -54,3 +56,14 @@ export function attemptLogsIn(changes: readonly Change[], usual: readonly Change
     .map(placeOf)
     .filter((place) => changes.some((row) => placeOf(row) === place && !recordsFailure(row, usual)));
 }
+
+/** Whether it is a further row in a log that has the status of each delivery. An amount may equal a status by chance. */
+export const isLoggedDelivery = (usual: readonly Change[], one: Difference): boolean =>
+  one.op === 'insert' &&
+  one.type === 'extra' &&
+  usual.some((row) => placeOf(row) !== placeOf(one)) &&
+  usual.some(
+    (row) =>
+      placeOf(row) === placeOf(one) &&
+      Object.entries(row.cells).some(([name, cell]) => cell.isStatus && STATUS.test(name)),
+  );

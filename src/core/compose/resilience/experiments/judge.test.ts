@@ -328,3 +328,15 @@ test.each([
     notes.experiments.judge(notes.run({ write: 0, sent: [0], action: at('cut-before', enqueue) }, seen)).kind,
   ).toBe(kind);
 });
+
+test.each([
+  [{ isJob: true } as const, null],
+  [{}, 'race'],
+])('only the reference of a race renews a time in another table, by a call with %o', (caller, kind) => {
+  const [first, second] = [1, 2].map((id) => inserted('orders', { id }));
+  const tick = updated('clocks', { id: 1, at: '2027-01-01 10:00:00' }, { at: '2027-01-01 10:00:30' });
+  const [notes, plan] = [new Notes(WRITES).learn(0, { rows: [first!] }), { write: 0, sent: [0, 0] }];
+  notes.run(plan, { rows: [first!, second!, tick], calls: [call('UPDATE clocks', caller)] });
+  const race = notes.run({ ...plan, action: at('hold', call('INSERT orders')) }, { rows: [first!, second!] });
+  expect(notes.experiments.judge(race).kind).toBe(kind);
+});

@@ -4,7 +4,7 @@ import type { Change, Experiment } from '../recording/experiment-events.ts';
 import type { WeaknessKind } from '../weakness-kind.ts';
 import { columnOf, compareCounts, differencesOf, volatileColumns, type Difference } from './differences.ts';
 import { placeOf, tableOf } from './encode.ts';
-import { isWithdrawn, recordsFailure, requestLogsIn } from './failure-records.ts';
+import { isLoggedDelivery, isWithdrawn, recordsFailure, requestLogsIn } from './failure-records.ts';
 import { lastingCallIn } from './lasting-calls.ts';
 import { callKey, isOnlyStamped, isWrite, type NormalOutcome, type UsualCall } from './normal-outcome.ts';
 import { isInsert, isUpdatedByJob, messageInDoubt, occurrencesOf } from './points.ts';
@@ -175,6 +175,7 @@ export function judgeSingle(normal: NormalOutcome, experiment: Experiment): Judg
     normal.counters.has(columnOf(difference, difference.column ?? ''));
   const { differences, remarks } = split(compare(expected, seen), (difference) => {
     if (!isIn(scope, difference) || isOneMore(messageInDoubt(normal, experiment), difference)) return false;
+    if (experiment.sent.length > 1 && isLoggedDelivery(expected.changes, difference)) return false;
     // If every usual call was served, a queue's entries and the write's own new rows differ only by counting attempts.
     const isShort = unserved.some(({ to }) => to === difference.store);
     if (normal.isQueue(difference.store)) return isShort && difference.type === 'missing';
@@ -233,7 +234,11 @@ export function judgeLate(normal: NormalOutcome, { changes }: Experiment): Judge
   const scope = scopeOf(normal.effect);
   const judged = split(
     differencesOf([], normal.compared(changes)),
-    (difference) => isIn(scope, difference) && !normal.isQueue(difference.store) && !isJobRow(normal, difference),
+    (difference) =>
+      isIn(scope, difference) &&
+      !normal.isQueue(difference.store) &&
+      !isJobRow(normal, difference) &&
+      !isLoggedDelivery(normal.effect, difference),
   );
   return { kind: judged.differences.length > 0 ? 'repeated-write' : null, ...judged };
 }
@@ -264,6 +269,12 @@ export function judgeRace(
   for (const log of requestLogsIn(seen.changes, usual)) scope.delete(log);
   const hasLoser = acknowledged.length < experiment.sent.length;
   const isRecord = recordsIn(hasLoser ? seen.changes : [], usual);
+  // A rare timer may have fallen into a reference, and so put its time into the scope.
+  const isTimer = (one: Difference): boolean =>
+    one.op === 'update' &&
+    [one.expected ?? one.seen].some((cell) => cell?.isTime && !cell.wasNull) &&
+    normals.every(({ effect }) => effect.every(({ table }) => table !== one.table)) &&
+    [experiment, ...references].every(({ calls }) => calls.every((call) => call.isJob || tableOf(call) !== one.table));
   const nothing = { ...experiment, sent: [], changes: [], calls: [] };
   const alone = experiment.sent.map((write) =>
     references
@@ -288,6 +299,7 @@ export function judgeRace(
         (difference) =>
           isIn(scope, difference) &&
           !isRecord(difference) &&
+          !isTimer(difference) &&
           !(deleteOneRecord && isRepeatedDeletion(difference)) &&
           !normals.some(
             (normal) =>
