@@ -194,8 +194,7 @@ export function patienceMs(
       return longMs;
     // A sweep may queue a job that its request could not.
     const mayRetry =
-      meetsJob(normal, experiment) ||
-      (kind !== 'partial-write' && hasJobs(normal) && unservedIn(normal, experiment).some(({ isJob }) => isJob));
+      meetsJob(normal, experiment) || (hasJobs(normal) && unservedIn(normal, experiment).some(({ isJob }) => isJob));
     return isKnown ? briefMs : (arrivalMs ?? Math.max(briefMs, mayRetry ? RETRY_MS : SUSPICION_MS));
   }
   if (!hasJobs(normal)) return 0;
