@@ -31,15 +31,15 @@ export const guestbookRoutes = {
       () => [200, { message: isFixed ? 'Please try again' : 'Wish noted, thanks' }],
     ),
   async 'GET /guestbook/visit'() {
-    const { data } = await first(sql('select data from visits'));
-    await sql(`update visits set data = '[]'`);
+    const { data } = await first(sql('select data from guest_sessions'));
+    await sql(`update guest_sessions set data = '[]'`);
     return page(JSON.parse(data).join(' '));
   },
   async 'POST /guestbook/visit'() {
-    const { data } = await first(sql('select data from visits'));
+    const { data } = await first(sql('select data from guest_sessions'));
     const { likes } = await first(sql('select likes from guestbooks'));
     await sql(`update guestbooks set likes = ${isFixed ? 'likes' : likes} + 1`);
-    await sql('update visits set data = $1', JSON.stringify([...JSON.parse(data), 'Welcome']));
+    await sql('update guest_sessions set data = $1', JSON.stringify([...JSON.parse(data), 'Welcome']));
     return redirect({ location: '/guestbook/visit' });
   },
   'POST /guestbook/pin': () =>

@@ -152,5 +152,5 @@ insert into club_courses (seats) values (30);
 create table club_pupils (course_id int references club_courses, name text, primary key (course_id, name));
 create table club_deposits (id serial primary key, amount int, state text);
 insert into club_deposits (amount, state) values (50, 'held');
-create table visits (id text primary key, data text, expires_at timestamptz default now() + interval '1 day');
-insert into visits (id, data) values ('guest', '[]');
+create table guest_sessions (id text primary key, data text, expires_at timestamptz default now() + interval '1 day');
+insert into guest_sessions (id, data) values ('guest', '[]');

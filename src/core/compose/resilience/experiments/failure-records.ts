@@ -67,3 +67,13 @@ export const isLoggedDelivery = (usual: readonly Change[], one: Difference): boo
       placeOf(row) === placeOf(one) &&
       Object.entries(row.cells).some(([name, cell]) => cell.isStatus && STATUS.test(name)),
   );
+
+/** Returns whether a surplus consists of rows that record a failure. */
+export function recordsIn(changes: readonly Change[], usual: readonly Change[]): (one: Difference) => boolean {
+  const records = changes.filter((change) => recordsFailure(change, usual)).map(placeOf);
+  return (one) =>
+    one.op === 'insert' &&
+    one.type === 'extra' &&
+    one.column === undefined &&
+    one.seen - one.expected <= records.filter((place) => place === placeOf(one)).length;
+}

@@ -330,13 +330,32 @@ test.each([
 });
 
 test.each([
-  [{ isJob: true } as const, null],
-  [{}, 'race'],
-])('only the reference of a race renews a time in another table, by a call with %o', (caller, kind) => {
+  ['2027-01-01 10:00:00', null],
+  [null, 'race'],
+])('only the reference of a race sets a time in another table, which was %s', (earlier, kind) => {
   const [first, second] = [1, 2].map((id) => inserted('orders', { id }));
-  const tick = updated('clocks', { id: 1, at: '2027-01-01 10:00:00' }, { at: '2027-01-01 10:00:30' });
+  const tick = updated('clocks', { id: 1, at: earlier }, { at: '2027-01-01 10:00:30' });
   const [notes, plan] = [new Notes(WRITES).learn(0, { rows: [first!] }), { write: 0, sent: [0, 0] }];
-  notes.run(plan, { rows: [first!, second!, tick], calls: [call('UPDATE clocks', caller)] });
+  notes.run(plan, { rows: [first!, second!, tick] });
   const race = notes.run({ ...plan, action: at('hold', call('INSERT orders')) }, { rows: [first!, second!] });
   expect(notes.experiments.judge(race).kind).toBe(kind);
+});
+
+test.each([
+  ['is listed as failed', ['failed', 'delayed'], null],
+  ['is listed as failed, and has not queued its next job', ['failed'], 'lost-work'],
+  ['is listed as finished, and has not queued its next job', ['finished'], 'lost-work'],
+])('a job that has stored its result %s', (_, lists, kind) => {
+  const job = { from: 'worker', isJob: true } as const;
+  const [work, finish] = [call('INSERT reports', job), call('ZADD', { ...job, to: 'redis' })];
+  const rowsWith = (keys: string[]) => [
+    inserted('reports', { id: 2 }),
+    ...keys.map((key) => inserted(`redis.${key}`, { key })),
+  ];
+  const notes = new Notes(WRITES).learn(0, { rows: rowsWith(['finished', 'delayed']), calls: [work, finish] });
+  const cut = notes.run(
+    { write: 0, sent: [0], action: at('cut-after', work) },
+    { rows: rowsWith(lists), calls: [work] },
+  );
+  expect(notes.experiments.judge(cut).kind).toBe(kind);
 });

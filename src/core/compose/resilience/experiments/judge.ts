@@ -4,10 +4,11 @@ import type { Change, Experiment } from '../recording/experiment-events.ts';
 import type { WeaknessKind } from '../weakness-kind.ts';
 import { columnOf, compareCounts, differencesOf, volatileColumns, type Difference } from './differences.ts';
 import { placeOf, tableOf } from './encode.ts';
-import { isLoggedDelivery, isWithdrawn, recordsFailure, requestLogsIn } from './failure-records.ts';
+import { isLoggedDelivery, isWithdrawn, recordsIn, requestLogsIn } from './failure-records.ts';
+import { isBypassed, isMerged, isOnlyUnfinished } from './job-entries.ts';
 import { lastingCallIn } from './lasting-calls.ts';
 import { callKey, isOnlyStamped, isWrite, type NormalOutcome, type UsualCall } from './normal-outcome.ts';
-import { isInsert, isUpdatedByJob, messageInDoubt, occurrencesOf } from './points.ts';
+import { messageInDoubt, occurrencesOf } from './points.ts';
 import type { Cause } from './write-row.ts';
 import { transientIn } from './undone-steps.ts';
 import { withoutVersions } from './versions.ts';
@@ -113,49 +114,6 @@ const isRepeatedDeletion = (one: Difference): boolean =>
 export const isJobRow = ({ jobTables }: NormalOutcome, difference: Difference): boolean =>
   difference.op === 'insert' && jobTables.has(placeOf(difference));
 
-/** Simultaneous requests may share one job, and so leave fewer finished ones. A job that is lost shows in its other results. */
-function isMerged(normal: NormalOutcome, { op, type, seen, table }: Difference): boolean {
-  if (op !== 'insert' || type !== 'missing' || seen === 0 || !isUpdatedByJob(normal, table)) return false;
-  const { calls, counted, effect } = normal;
-  const isResult = (call: UsualCall): boolean =>
-    counted.includes(call) || effect.some((one) => one.table !== table && one.table === tableOf(call));
-  return calls.some((call) => call.isJob && isWrite(call) && isResult(call));
-}
-
-/** Whether it is the one row of a queue that workers poll, and its job has been done without it, as by a sweep. */
-function isBypassed(normal: NormalOutcome, unserved: readonly UsualCall[], one: Difference): boolean {
-  const polls = new Set(normal.setting.background.map(callKey));
-  const isPolled = normal.repeats[0]?.calls.some((call) => polls.has(callKey(call)) && tableOf(call) === one.table);
-  const work = normal.calls.filter((call) => call.isJob && call.write && tableOf(call) !== one.table);
-  const inserts = normal.calls.filter((call) => isInsert(call) && tableOf(call) === one.table);
-  const isMissing =
-    inserts.length > 0 &&
-    inserts.every(({ isJob }) => !isJob) &&
-    one.op === 'insert' &&
-    one.expected === 1 &&
-    one.seen === 0;
-  const hasOtherQueue = normal.calls.some(
-    (call) => !call.isJob && (normal.isQueue(call.to) || normal.isUnreadable(call.to)),
-  );
-  return (
-    isMissing &&
-    isPolled === true &&
-    !hasOtherQueue &&
-    work.length > 0 &&
-    work.every((call) => !unserved.includes(call))
-  );
-}
-
-/** Returns whether a surplus consists of rows that record a failure. */
-function recordsIn(changes: readonly Change[], usual: readonly Change[]): (one: Difference) => boolean {
-  const records = changes.filter((change) => recordsFailure(change, usual)).map(placeOf);
-  return (one) =>
-    one.op === 'insert' &&
-    one.type === 'extra' &&
-    one.column === undefined &&
-    one.seen - one.expected <= records.filter((place) => place === placeOf(one)).length;
-}
-
 export function split(all: Difference[], counts: (difference: Difference) => boolean): Omit<Judgement, 'kind'> {
   return { differences: all.filter(counts), remarks: all.filter((difference) => !counts(difference)) };
 }
@@ -198,6 +156,8 @@ export function judgeSingle(normal: NormalOutcome, experiment: Experiment): Judg
   if (surplus.length > 0)
     return { kind: 'repeated-write', ...split([...differences, ...remarks], (one) => surplus.includes(one)) };
   if (differences.length === 0) return { kind: null, differences: [], remarks };
+  if (isOnlyUnfinished(normal, unserved, { differences, remarks }))
+    return { kind: null, differences: [], remarks: [...differences, ...remarks] };
   // A session that begins with the request is no part of what the request was sent for.
   const sessions = new Set(expected.changes.filter(({ isSession }) => isSession).map(placeOf));
   const kept = seen.changes.filter(
@@ -273,8 +233,7 @@ export function judgeRace(
   const isTimer = (one: Difference): boolean =>
     one.op === 'update' &&
     [one.expected ?? one.seen].some((cell) => cell?.isTime && !cell.wasNull) &&
-    normals.every(({ effect }) => effect.every(({ table }) => table !== one.table)) &&
-    [experiment, ...references].every(({ calls }) => calls.every((call) => call.isJob || tableOf(call) !== one.table));
+    normals.every(({ effect }) => effect.every(({ table }) => table !== one.table));
   const nothing = { ...experiment, sent: [], changes: [], calls: [] };
   const alone = experiment.sent.map((write) =>
     references

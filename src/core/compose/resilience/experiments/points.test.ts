@@ -194,3 +194,12 @@ test('the response to a wait for a job is cut only if that job belongs to the wr
   const cuts = cutsOf(normal).flatMap(({ type, point }) => (point.command === 'BLPOP' ? `${type} ${point.nth}` : []));
   expect(cuts).toEqual(['cut-before 0', 'cut-after 0', 'cut-before 1']);
 });
+
+test.each([
+  ['UPDATE orders', ['UPDATE orders', 'COMMIT']],
+  ['UPDATE users', ['UPDATE users']],
+])('a transaction that begins with %s, and adds an order, waits before %o', (first, holds) => {
+  const calls = ['BEGIN', first, 'INSERT orders', 'COMMIT'].map((command) => call(command));
+  const normal = new Notes(WRITES).learn(0, { rows: [order(1)], calls }).experiments.normalOf(0);
+  expect(holdsOf(normal).map(({ point }) => point.command)).toEqual(holds);
+});

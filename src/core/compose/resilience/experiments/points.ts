@@ -203,7 +203,17 @@ export function holdsOf(normal: NormalOutcome, other = normal): Action[] {
       call !== first &&
       !isInsert(call) &&
       (other === normal || changed.some((table) => uses(call, table)));
-    return endsTransaction(last) && (own.slice(start + 1).some(looks) || calls.some(({ readsToo }) => readsToo));
+    // One that clears a default, and adds the new one, cannot clear a row that is not committed yet.
+    const replaces = (call: UsualCall): boolean =>
+      first !== undefined &&
+      !isInsert(first) &&
+      isInsert(call) &&
+      tableOf(call) === tableOf(first) &&
+      changed.includes(tableOf(call));
+    return (
+      endsTransaction(last) &&
+      (calls.some(replaces) || own.slice(start + 1).some(looks) || calls.some(({ readsToo }) => readsToo))
+    );
   };
   return unitsOf(normal)
     .filter((unit) => matters(normal, unit) && !normal.isQueue(unit.last.to))

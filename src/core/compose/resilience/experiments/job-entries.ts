@@ -1,0 +1,55 @@
+/** The ways in which a job's entry in its queue may differ, although the job's work is done. Pure. */
+import type { Difference } from './differences.ts';
+import { tableOf } from './encode.ts';
+import { callKey, isWrite, type NormalOutcome, type UsualCall } from './normal-outcome.ts';
+import { hasJobs, isInsert, isUpdatedByJob } from './points.ts';
+
+/** Simultaneous requests may share one job, and so leave fewer finished ones. A job that is lost shows in its other results. */
+export function isMerged(normal: NormalOutcome, { op, type, seen, table }: Difference): boolean {
+  if (op !== 'insert' || type !== 'missing' || seen === 0 || !isUpdatedByJob(normal, table)) return false;
+  const { calls, counted, effect } = normal;
+  const isResult = (call: UsualCall): boolean =>
+    counted.includes(call) || effect.some((one) => one.table !== table && one.table === tableOf(call));
+  return calls.some((call) => call.isJob && isWrite(call) && isResult(call));
+}
+
+/** Whether it is the one row of a queue that workers poll, and its job has been done without it, as by a sweep. */
+export function isBypassed(normal: NormalOutcome, unserved: readonly UsualCall[], one: Difference): boolean {
+  const polls = new Set(normal.setting.background.map(callKey));
+  const isPolled = normal.repeats[0]?.calls.some((call) => polls.has(callKey(call)) && tableOf(call) === one.table);
+  const work = normal.calls.filter((call) => call.isJob && call.write && tableOf(call) !== one.table);
+  const inserts = normal.calls.filter((call) => isInsert(call) && tableOf(call) === one.table);
+  const isMissing =
+    inserts.length > 0 &&
+    inserts.every(({ isJob }) => !isJob) &&
+    one.op === 'insert' &&
+    one.expected === 1 &&
+    one.seen === 0;
+  const hasOtherQueue = normal.calls.some(
+    (call) => !call.isJob && (normal.isQueue(call.to) || normal.isUnreadable(call.to)),
+  );
+  return (
+    isMissing &&
+    isPolled === true &&
+    !hasOtherQueue &&
+    work.length > 0 &&
+    work.every((call) => !unserved.includes(call))
+  );
+}
+
+/** Whether a job with all its results is only missing from the list of finished ones, and stands in another. */
+export function isOnlyUnfinished(
+  normal: NormalOutcome,
+  unserved: readonly UsualCall[],
+  { differences, remarks }: Record<'differences' | 'remarks', Difference[]>,
+): boolean {
+  const isEntry = ({ store, op, expected, seen }: Difference, more: number): boolean =>
+    normal.isQueue(store) && op === 'insert' && Number(seen) - Number(expected) === more;
+  return (
+    hasJobs(normal) &&
+    unserved.every(({ isJob, to }) => isJob && normal.isQueue(to)) &&
+    differences.length === 1 &&
+    differences.every((one) => isEntry(one, -1)) &&
+    remarks.some((one) => isEntry(one, 1))
+  );
+}
