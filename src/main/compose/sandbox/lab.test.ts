@@ -30,7 +30,7 @@ async function openGate() {
       stores: { restore: async () => undefined, changes },
       writes: { stateOf: () => 0, begin: async () => null, hiddenStoreOf: () => undefined, ...writes },
     }) as unknown as Bench;
-  return { emit: emit!, batch, flush, benchWith };
+  return { emit: (event: GateEvent) => emit(event), batch, flush, benchWith };
 }
 
 /** Runs a write until its job's call is seen. `onRead` runs after each read has taken its rows, and begins such a call with `write`. */

@@ -102,11 +102,12 @@ test.each([
   ['status', null],
   ['amount', 'repeated-write'],
 ])('a second delivery adds a row whose %s is 200', (column, kind) => {
-  const [first, second] = [8, 9].map((id) => inserted('entries', { id, [column]: 200 }));
+  const entry = (id: number) => inserted('entries', { id, [column]: 200 });
+  const [first, second] = [entry(8), entry(9)];
   const notes = new Notes([{ request: 'POST /', appended: [], hasIdentity: true }]).learn(0, {
-    rows: [...NORMAL, first!],
+    rows: [...NORMAL, first],
   });
   expect(
-    notes.experiments.judge(notes.run({ write: 0, sent: [0, 0] }, { rows: [...NORMAL, first!, second!] })).kind,
+    notes.experiments.judge(notes.run({ write: 0, sent: [0, 0] }, { rows: [...NORMAL, first, second] })).kind,
   ).toBe(kind);
 });

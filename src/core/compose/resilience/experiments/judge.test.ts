@@ -333,11 +333,11 @@ test.each([
   ['2027-01-01 10:00:00', null],
   [null, 'race'],
 ])('only the reference of a race sets a time in another table, which was %s', (earlier, kind) => {
-  const [first, second] = [1, 2].map((id) => inserted('orders', { id }));
+  const [first, second] = [inserted('orders', { id: 1 }), inserted('orders', { id: 2 })];
   const tick = updated('clocks', { id: 1, at: earlier }, { at: '2027-01-01 10:00:30' });
-  const [notes, plan] = [new Notes(WRITES).learn(0, { rows: [first!] }), { write: 0, sent: [0, 0] }];
-  notes.run(plan, { rows: [first!, second!, tick] });
-  const race = notes.run({ ...plan, action: at('hold', call('INSERT orders')) }, { rows: [first!, second!] });
+  const [notes, plan] = [new Notes(WRITES).learn(0, { rows: [first] }), { write: 0, sent: [0, 0] }];
+  notes.run(plan, { rows: [first, second, tick] });
+  const race = notes.run({ ...plan, action: at('hold', call('INSERT orders')) }, { rows: [first, second] });
   expect(notes.experiments.judge(race).kind).toBe(kind);
 });
 

@@ -5,8 +5,11 @@ import { varyingCallsOf, VaryingStatements } from './varying-statements.ts';
 
 const insert = (name: string) => call('INSERT cards', { name, write: 'once' });
 const varyingIn = (...repeats: string[][]) => {
-  const [first, second] = repeats.map((names) => ({ rows: [inserted('cards', { id: 1 })], calls: names.map(insert) }));
-  const { experiments } = new Notes([{ request: 'POST /cards', appended: [] }]).learn(0, first!, second);
+  const [first = { rows: [] }, second] = repeats.map((names) => ({
+    rows: [inserted('cards', { id: 1 })],
+    calls: names.map(insert),
+  }));
+  const { experiments } = new Notes([{ request: 'POST /cards', appended: [] }]).learn(0, first, second);
   return varyingCallsOf(experiments.normalOf(0)).map(({ name }) => name);
 };
 
