@@ -37,8 +37,8 @@ export const guestbookRoutes = {
   },
   async 'POST /guestbook/visit'() {
     const { data } = await first(sql('select data from guest_sessions'));
-    const { likes } = await first(sql('select likes from guestbooks'));
-    await sql(`update guestbooks set likes = ${isFixed ? 'likes' : likes} + 1`);
+    const { total } = await first(sql('select total from guest_counts'));
+    await sql(`update guest_counts set total = ${isFixed ? 'total' : total} + 1`);
     await sql('update guest_sessions set data = $1', JSON.stringify([...JSON.parse(data), 'Welcome']));
     return redirect({ location: '/guestbook/visit' });
   },

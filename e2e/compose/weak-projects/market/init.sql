@@ -154,3 +154,5 @@ create table club_deposits (id serial primary key, amount int, state text);
 insert into club_deposits (amount, state) values (50, 'held');
 create table guest_sessions (id text primary key, data text, expires_at timestamptz default now() + interval '1 day');
 insert into guest_sessions (id, data) values ('guest', '[]');
+create table guest_counts (id serial primary key, total int);
+insert into guest_counts (total) values (0);
