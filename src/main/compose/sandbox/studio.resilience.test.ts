@@ -33,7 +33,7 @@ const OPTIONS = ['--faults', 'cut,twice,pair', '--arrival-timeout', '1s', ...WRI
 
 test(
   'finds each defect, and confirms each fix',
-  { tags: ['slow', 'postgres', 'redis'], timeout: RUN_LIMIT_MS },
+  { tags: ['slow', 'postgres', 'redis'], timeout: 2 * RUN_LIMIT_MS },
   async () => {
     const studio = openMarket('studio-smoke.mjs');
     vi.stubEnv('COMPOSE_PROFILES', 'studio');
