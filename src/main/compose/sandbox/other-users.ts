@@ -99,10 +99,7 @@ function loggedInUsersOf(history: History, login: Noted, repeated: readonly Note
   const all = [...history.keys()];
   // A sign-up may begin a session by itself, so that its user never logs in.
   const signUps = all.filter(
-    (one) =>
-      createsAccount(one) &&
-      passwordsIn(one.captured).length > 0 &&
-      !all.some((other) => entersPassword(other) && isLoginOf(one, other)),
+    (one) => createsAccount(one) && !all.some((other) => entersPassword(other) && isLoginOf(one, other)),
   );
   const others = new Map([...all.filter(entersPassword), ...signUps].map((one) => [nameIn(one), one]));
   others.delete(nameIn(login));
@@ -176,7 +173,12 @@ function accountUsersOf(history: History, write: Noted, account: Account, choice
   const all = [...history.keys()];
   const own = all
     .slice(0, all.indexOf(write))
-    .filter((one) => one.kind === 'write' && userOf(accountOf(history, one)) === userOf(account));
+    .filter(
+      (one) =>
+        one.kind === 'write' &&
+        choices.some((isOwn) => isOwn(one)) &&
+        userOf(accountOf(history, one)) === userOf(account),
+    );
   const chains = [[], ...choices.map((isOwn) => own.filter(isOwn))].map((steps) => [...steps, write]);
   return chains
     .filter(({ length }, index) => length !== chains[index - 1]?.length)

@@ -12,7 +12,7 @@ export const WORD = /^\p{L}[\p{L}\d_ -]{0,39}$/u;
 /** A date with its time, or the seconds, milliseconds or microseconds since 1970. */
 export const TIME = /\d{4}-\d\d-\d\d[ T]\d\d:|\b[12]\d{9}(?:\d{3}){0,2}\b/;
 const SHOWN_MAX = 40;
-const SECRET_LENGTH_MIN = 20;
+export const SECRET_LENGTH_MIN = 20;
 
 export type Circumstances = {
   /** What the steps before a fresh copy have changed. Their rows get new ids each time, and are named by their position. */

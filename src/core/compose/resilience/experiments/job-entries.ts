@@ -15,21 +15,17 @@ export function isMerged(normal: NormalOutcome, { op, type, seen, table }: Diffe
 
 /** Whether it is the one row of a queue that workers poll, and its job has been done without it, as by a sweep. */
 export function isBypassed(normal: NormalOutcome, unserved: readonly UsualCall[], one: Difference): boolean {
+  if (one.op !== 'insert' || one.expected !== 1 || one.seen !== 0) return false;
   const polls = new Set(normal.setting.background.map(callKey));
   const isPolled = normal.repeats[0]?.calls.some((call) => polls.has(callKey(call)) && tableOf(call) === one.table);
   const work = normal.calls.filter((call) => call.isJob && call.write && tableOf(call) !== one.table);
   const inserts = normal.calls.filter((call) => isInsert(call) && tableOf(call) === one.table);
-  const isMissing =
-    inserts.length > 0 &&
-    inserts.every(({ isJob }) => !isJob) &&
-    one.op === 'insert' &&
-    one.expected === 1 &&
-    one.seen === 0;
+  const isQueuedByRequest = inserts.length > 0 && inserts.every(({ isJob }) => !isJob);
   const hasOtherQueue = normal.calls.some(
     (call) => !call.isJob && (normal.isQueue(call.to) || normal.isUnreadable(call.to)),
   );
   return (
-    isMissing &&
+    isQueuedByRequest &&
     isPolled === true &&
     !hasOtherQueue &&
     work.length > 0 &&

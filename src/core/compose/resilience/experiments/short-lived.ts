@@ -4,11 +4,10 @@
  */
 import type { Cell, RowChange } from '#protocol/store-changes.ts';
 import { columnOf } from './differences.ts';
-import { placeOf, TIME, WORD } from './encode.ts';
+import { placeOf, SECRET_LENGTH_MIN, TIME, WORD } from './encode.ts';
 
 /** A key, a value and a time, and perhaps a user with an address. */
 const COLUMNS_MAX = 6;
-const SECRET_LENGTH_MIN = 20;
 const RECORD_ID = /^(?:[\da-f-]{36}|[\da-f]{24}|\d+)$/i;
 /** Rails stores only a digest of the cookie. */
 const DIGEST = /^\S{0,8}[\da-f]{40,}$/;
