@@ -55,6 +55,16 @@ export class Procedure {
   }
 
   async run(): Promise<void> {
+    try {
+      await this.#runChecks();
+    } finally {
+      // A pass rests on this note, so a run that is stopped needs it too.
+      const names = requestsOf(this.#context.experiments, { sent: [...this.#tester.forms.disguised] }).join(', ');
+      if (names) this.#note(message('resilience.write.disguised', { names }));
+    }
+  }
+
+  async #runChecks(): Promise<void> {
     const { experiments, record } = this.#context;
     const learner = new Learner(this.#context, this.#tester);
     const replicas = new ReplicaCheck(this.#context, this.#tester, learner);
@@ -90,8 +100,6 @@ export class Procedure {
     for (const names of unpreparedPairsOf(experiments)) this.#note(message('resilience.write.unprepared', names));
     const locked = listOf(this.#races.sessions.hidden);
     if (locked) this.#note(message('resilience.write.one-session', { names: locked }));
-    const disguised = requestsOf(experiments, { sent: [...this.#tester.forms.disguised] }).join(', ');
-    if (disguised) this.#note(message('resilience.write.disguised', { names: disguised }));
     const request = failingInRaces(experiments).join(', ');
     if (request) this.#note(message('resilience.write.failing', { request }));
     const ordered = orderedDeliveriesOf(experiments).join(', ');

@@ -19,6 +19,7 @@ import { attemptLogsIn } from './failure-records.ts';
 import { judgeFollowUp } from './follow-ups.ts';
 import { judgeLate, judgeRace, judgeSingle, type Judgement } from './judge.ts';
 import { judgeRetry } from './left-locks.ts';
+import { isShared } from './log-tables.ts';
 import { isWrite, NormalOutcome, pointKey, type Setting } from './normal-outcome.ts';
 import { comparesReads, isRace, meetsJob } from './points.ts';
 import { judgeRenewedKey } from './renewed-keys.ts';
@@ -29,9 +30,6 @@ import { judgeOvertaken, judgeReads, judgeRolledBack } from './stale-reads.ts';
 import { TRIGGERS, type Cause } from './write-row.ts';
 
 export type Recorded = EventOf<'experiment'>;
-
-/** A table to which this many writes append is a log, a feed or a history. */
-const SHARED_BY_MIN = 3;
 
 export const planKey = ({ write, sent, action }: ExperimentPlan): string =>
   `${write} ${sent.join()} ${action ? `${action.type} ${pointKey(action.point)} ${action.isAtOnce} ${action.awaitsJobs} ${action.isRetried} ${action.hasReads} ${action.isUnavailable}` : ''}`;
@@ -300,14 +298,11 @@ export class Experiments {
     if (wrong === null || !experiment.isInForce) return [];
     const trigger = named ?? TRIGGERS.find((type) => type === experiment.action?.type);
     const kind = trigger === 'delay' || trigger === 'lag' ? 'race' : wrong;
-    const { writes, logs = [] } = this.setting;
-    const isShared = (place: string): boolean =>
-      logs.includes(place) || writes.filter(({ appended }) => appended.includes(place)).length >= SHARED_BY_MIN;
     const normal = this.normalOf(experiment.write);
     const nameOf = (one: Difference): string => (normal.isQueue(one.store) ? one.store : placeOf(one));
     const compared = new Set(normal.effect.map(placeOf));
     const { shared = [], own = [] } = Object.groupBy(differences, (one) =>
-      one.op === 'insert' && compared.size > 1 && isShared(nameOf(one)) ? 'shared' : 'own',
+      one.op === 'insert' && compared.size > 1 && isShared(this.setting, nameOf(one)) ? 'shared' : 'own',
     );
     const placesIn = (some: Difference[]): string[] => [...new Set(some.map(nameOf))].toSorted();
     const isInJob = kind !== 'race' && meetsJob(normal, experiment);

@@ -1,7 +1,6 @@
 /** Recognizes the new rows that a failed request has marked as such. `usual` are the changes of requests without a fault. Pure. */
 import { isKeyName } from '#protocol/store-reading.ts';
 import type { Change, ChangedCell } from '../recording/experiment-events.ts';
-import { STATUS } from '../recording/response-shape.ts';
 import type { Difference } from './differences.ts';
 import { placeOf } from './encode.ts';
 
@@ -28,20 +27,6 @@ export const recordsFailure = (row: Change, usual: readonly Change[]): boolean =
     (own, other) => Boolean(own.isLabel && other.isLabel && !own.isNumbered) && own.to !== other.to,
   );
 
-/** The tables in which a new row has the response's status, where it usually has that of a success. They log the requests. */
-export const requestLogsIn = (changes: readonly Change[], usual: readonly Change[]): string[] =>
-  changes
-    .filter((row) =>
-      Object.entries(row.cells).some(
-        ([name, { isStatus, to }]) =>
-          isStatus &&
-          usual.some(
-            ({ cells: { [name]: cell }, ...one }) => placeOf(one) === placeOf(row) && cell?.isStatus && cell.to !== to,
-          ),
-      ),
-    )
-    .map(placeOf);
-
 /**
  * The tables in which a job has recorded a failed attempt, beside the `usual` row. If that row refers to nothing, it only
  * says that a job has run. One that does, such as a payment, is a result.
@@ -56,17 +41,6 @@ export function attemptLogsIn(changes: readonly Change[], usual: readonly Change
     .map(placeOf)
     .filter((place) => changes.some((row) => placeOf(row) === place && !recordsFailure(row, usual)));
 }
-
-/** Whether it is a further row in a log that has the status of each delivery. An amount may equal a status by chance. */
-export const isLoggedDelivery = (usual: readonly Change[], one: Difference): boolean =>
-  one.op === 'insert' &&
-  one.type === 'extra' &&
-  usual.some((row) => placeOf(row) !== placeOf(one)) &&
-  usual.some(
-    (row) =>
-      placeOf(row) === placeOf(one) &&
-      Object.entries(row.cells).some(([name, cell]) => cell.isStatus && STATUS.test(name)),
-  );
 
 /** Returns whether a surplus consists of rows that record a failure. */
 export function recordsIn(changes: readonly Change[], usual: readonly Change[]): (one: Difference) => boolean {

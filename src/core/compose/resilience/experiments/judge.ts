@@ -4,9 +4,10 @@ import type { Change, Experiment } from '../recording/experiment-events.ts';
 import type { WeaknessKind } from '../weakness-kind.ts';
 import { columnOf, compareCounts, differencesOf, volatileColumns, type Difference } from './differences.ts';
 import { placeOf, tableOf } from './encode.ts';
-import { isLoggedDelivery, isWithdrawn, recordsIn, requestLogsIn } from './failure-records.ts';
+import { isWithdrawn, recordsIn } from './failure-records.ts';
 import { isBypassed, isMerged, isOnlyUnfinished } from './job-entries.ts';
 import { lastingCallIn } from './lasting-calls.ts';
+import { auditLogsIn, isLoggedDelivery, requestLogsIn } from './log-tables.ts';
 import { callKey, isOnlyStamped, isWrite, type NormalOutcome, type UsualCall } from './normal-outcome.ts';
 import { messageInDoubt, occurrencesOf } from './points.ts';
 import type { Cause } from './write-row.ts';
@@ -125,7 +126,12 @@ export function judgeSingle(normal: NormalOutcome, experiment: Experiment): Judg
   seen.changes = withoutVersions(normal, experiment, seen.changes);
   const [transient, unserved] = [transientIn(normal.calls, seen.changes), unservedIn(normal, experiment)];
   const scope = scopeOf([...expected.changes, ...transient]);
-  for (const log of requestLogsIn(seen.changes, expected.changes)) scope.delete(log);
+  const hasFailed = experiment.responses.every(({ isAcknowledged }) => !isAcknowledged);
+  const logs = [
+    ...requestLogsIn(seen.changes, expected.changes),
+    ...auditLogsIn(normal, hasFailed ? seen.changes : []),
+  ];
+  for (const log of logs) scope.delete(log);
   const halfway = scopeOf(transient.filter(({ table }) => unserved.some((call) => tableOf(call) === table)));
   const isCounter = (difference: Difference): boolean =>
     difference.op === 'insert' &&
@@ -133,7 +139,7 @@ export function judgeSingle(normal: NormalOutcome, experiment: Experiment): Judg
     normal.counters.has(columnOf(difference, difference.column ?? ''));
   const { differences, remarks } = split(compare(expected, seen), (difference) => {
     if (!isIn(scope, difference) || isOneMore(messageInDoubt(normal, experiment), difference)) return false;
-    if (experiment.sent.length > 1 && isLoggedDelivery(expected.changes, difference)) return false;
+    if (experiment.sent.length > 1 && isLoggedDelivery(normal, difference)) return false;
     // If every usual call was served, a queue's entries and the write's own new rows differ only by counting attempts.
     const isShort = unserved.some(({ to }) => to === difference.store);
     if (normal.isQueue(difference.store)) return isShort && difference.type === 'missing';
@@ -166,7 +172,7 @@ export function judgeSingle(normal: NormalOutcome, experiment: Experiment): Judg
       !sessions.has(placeOf(change)) &&
       [...scopeOf([change])].some((name) => scope.has(name)),
   );
-  if (experiment.responses.some(({ isAcknowledged }) => isAcknowledged)) {
+  if (!hasFailed) {
     // A toggle that is sent again undoes itself.
     const isUndone =
       experiment.action?.type === 'cut-after' &&
@@ -198,7 +204,7 @@ export function judgeLate(normal: NormalOutcome, { changes }: Experiment): Judge
       isIn(scope, difference) &&
       !normal.isQueue(difference.store) &&
       !isJobRow(normal, difference) &&
-      !isLoggedDelivery(normal.effect, difference),
+      !isLoggedDelivery(normal, difference),
   );
   return { kind: judged.differences.length > 0 ? 'repeated-write' : null, ...judged };
 }
@@ -232,7 +238,7 @@ export function judgeRace(
   // A rare timer may have fallen into a reference, and so put its time into the scope.
   const isTimer = (one: Difference): boolean =>
     one.op === 'update' &&
-    [one.expected ?? one.seen].some((cell) => cell?.isTime && !cell.wasNull) &&
+    [one.expected ?? one.seen].some((cell) => cell?.isTime && !cell.wasNull && typeof cell.outline !== 'object') &&
     normals.every(({ effect }) => effect.every(({ table }) => table !== one.table));
   const nothing = { ...experiment, sent: [], changes: [], calls: [] };
   const alone = experiment.sent.map((write) =>
