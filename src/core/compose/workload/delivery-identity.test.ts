@@ -13,6 +13,8 @@ test.each([
   ['the id of its event', request({ event_id: ID }), true],
   ['an event for which a user books', request({ eventId: ID }, [['Authorization', 'Bearer a']]), false],
   ['an idempotency key in its body', request({ idempotencyKey: '1' }), true],
+  ['an idempotency key in its variables', request({ variables: { input: { idempotencyKey: 'a' } } }), true],
+  ['an empty idempotency key', request({ idempotency_key: '', input: { idempotencyKey: null } }), false],
   ['a short id', request({ id: 'sku_1' }), false],
   ['a short id, to a webhook', request({ id: 'evt_1' }, [], { target: '/stripe/webhook' }), true],
   [

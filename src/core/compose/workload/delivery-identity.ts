@@ -5,6 +5,7 @@ import { fieldsIn, isAuthenticated, type Captured } from './learned-requests.ts'
 
 const IDENTITY_HEADER = /idempotency|signature|hmac|delivery|(?:webhook|event)-id/i;
 const [IDEMPOTENCY_FIELD, DELIVERY_FIELD] = [/^idempotency_?key$/i, /^(?:webhook|event|delivery)_?id$/i];
+const IDEMPOTENCY_ENTRY = /"idempotency_?key"\s*:\s*(?:"[^"]|[1-9])/i;
 /** Shorter ids and numbers more likely name a record, or a call in JSON-RPC. */
 const GENERATED_ID = /^(?=.*\d)(?=.*[a-z])[\w-]{12,}$/i;
 /** A smoke test may give a webhook a short one, such as `evt_1`. */
@@ -20,12 +21,13 @@ export function hasOwnIdentity(request: Captured, earlier: readonly Captured[]):
   const { headers, body, target } = request;
   if (headers.some(([name]) => IDENTITY_HEADER.test(name))) return true;
   const fields = Object(parseJson(body)) as Record<string, unknown>;
+  // GraphQL and other RPC interfaces nest their arguments.
+  if (IDEMPOTENCY_ENTRY.test(body)) return true;
   const isWebhook = /hook/i.test(target);
   const isOwn = (id: unknown): boolean =>
     typeof id === 'string' && (isWebhook ? TYPED_ID : GENERATED_ID).test(id) && !isSupplied(id, request, earlier);
   return Object.entries(fields).some(([name, value]) => {
     if (name === 'id') return fields['method'] === undefined && isOwn(value);
-    if (IDEMPOTENCY_FIELD.test(name)) return Boolean(value);
     // In a user's request, an event is more likely a concert.
     return DELIVERY_FIELD.test(name) && (isWebhook || !isAuthenticated(request)) && isOwn(value);
   });

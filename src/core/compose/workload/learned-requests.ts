@@ -29,6 +29,7 @@ import {
 } from '../../shared/input/request-spec.ts';
 import { credentialsIn, valuesIn } from './response-values.ts';
 import { fromByteString } from './shell-words.ts';
+import { actionOf } from './write-action.ts';
 
 /** A request as the container `node` received it. It holds secrets, and must stay in memory. */
 export type Captured = Omit<TapExchange, 'response'> & { node: string; response: HttpResponse };
@@ -85,7 +86,7 @@ const isPassword = (name: string, exchange: Captured): boolean =>
 export const passwordsIn = (exchange: Captured): BodyField[] =>
   fieldsIn(exchange).filter(({ name, value }) => isPassword(name, exchange) && value !== '');
 
-const namesOf = (exchange: Captured): string[] => [pathOf(exchange), ...operationsOf(exchange)];
+const namesOf = (exchange: Captured): string[] => [pathOf(exchange), ...actionOf(exchange).names];
 export const isOldPassword = ({ name }: BodyField): boolean => /old|current/i.test(name);
 const changesPassword = (exchange: Captured): boolean =>
   namesOf(exchange).some((name) => PASSWORD.test(name)) || passwordsIn(exchange).some(isOldPassword);
@@ -117,6 +118,7 @@ export function isCredentialWrite(exchange: Captured): boolean {
 export function isSignUp(exchange: Captured): boolean {
   const [names, passwords] = [namesOf(exchange), passwordsIn(exchange)];
   if (passwords.length === 0 || methodOf(exchange) !== 'POST' || changesPassword(exchange)) return false;
+  if (actionOf(exchange).names.some((name) => LOGIN.test(name) && !SIGN_UP.test(name))) return false;
   const isNew = exchange.status === 201 || (passwords.length > 1 && markableOf(fieldsIn(exchange)).length > 0);
   return (
     names.some((name) => SIGN_UP.test(name)) ||
