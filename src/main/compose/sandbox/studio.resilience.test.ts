@@ -28,35 +28,38 @@ const DEFECTS = {
   'POST /books/*/lend cut': 'outlives its request',
 };
 const requestOf = (check: string): string => check.replace(/ \w+$/, '');
-const WRITES = [...new Set(Object.keys(DEFECTS).map(requestOf)), 'POST /quotes', 'PUT /books/*/title'];
-const OPTIONS = ['--faults', 'cut,twice,pair', '--arrival-timeout', '1s', ...WRITES.flatMap((one) => ['--write', one])];
+/** The twins start a job or clear their cache after the commit, and that can be lost. */
+const LEFT = ['POST /clips cut', 'POST /books cut', 'PUT /books/* cut', 'POST /books/*/bids cut'];
+const OTHER_WRITES = ['POST /quotes', 'PUT /books/*/title'];
+const partOf = (name: string): string => (/clips|books|quotes/.test(name) ? 'jobs and caches' : 'requests');
 
-test(
-  'finds each defect, and confirms each fix',
-  { tags: ['slow', 'postgres', 'redis'], timeout: 2 * RUN_LIMIT_MS },
-  async () => {
+test.each(['requests', 'jobs and caches'])(
+  'finds each defect of its %s, and confirms each fix',
+  { tags: ['slow', 'postgres', 'redis'], timeout: RUN_LIMIT_MS },
+  async (part) => {
+    const own = (names: string[]) => names.filter((name) => partOf(name) === part);
+    const checks = own(Object.keys(DEFECTS));
+    const writes = [...new Set(checks.map(requestOf)), ...own(OTHER_WRITES)].flatMap((one) => ['--write', one]);
+    const options = ['--faults', 'cut,twice,pair', '--arrival-timeout', '1s', ...writes];
     const studio = openMarket('studio-smoke.mjs');
     vi.stubEnv('COMPOSE_PROFILES', 'studio');
-    const report = await studio.test(...OPTIONS);
-    expect(checksIn(report, 'weak')).toEqual(Object.keys(DEFECTS));
-    for (const [check, advice] of Object.entries(DEFECTS))
+    const report = await studio.test(...options);
+    expect(checksIn(report, 'weak')).toEqual(checks);
+    const expected: [string, string][] = [
+      ...Object.entries(DEFECTS),
+      ['PATCH /clips/* pair', 'The request saves values'],
+    ];
+    for (const [check, advice] of expected.filter(([name]) => checks.includes(name)))
       expect(report.findings, check).toContainEqual(
         expect.objectContaining({
           writes: expect.arrayContaining([requestOf(check).replace(' ', ' api:8000')]),
           fix: expect.stringContaining(advice),
         }),
       );
-    expect(report.findings.map(({ fix }) => fix)).toContainEqual(expect.stringContaining('The request saves values'));
 
     vi.stubEnv('FIXED', '1');
-    const retest = await studio.test(...OPTIONS);
-    // The twins start a job or clear their cache after the commit, and that can be lost.
-    expect(checksIn(retest, 'weak')).toEqual([
-      'POST /clips cut',
-      'POST /books cut',
-      'PUT /books/* cut',
-      'POST /books/*/bids cut',
-    ]);
-    expect([checksIn(retest, 'unclear'), retest.fixed.length]).toEqual([[], Object.keys(DEFECTS).length - 2]);
+    const retest = await studio.test(...options);
+    expect([checksIn(retest, 'weak'), checksIn(retest, 'unclear')]).toEqual([own(LEFT), []]);
+    expect(retest.fixed).toHaveLength(checks.filter((check) => !LEFT.includes(check)).length);
   },
 );
