@@ -32,6 +32,15 @@ export const dinerRoutes = {
       await run('update settings set pairs = $1', { ...pairs, ...hours });
       return [200];
     }),
+  'POST /diner/cheer': () =>
+    transaction(async (run) => {
+      const { rowCount } = await run('insert into diner_cheers values (1) on conflict do nothing');
+      await run(
+        'update diner_totals set cheer_count = cheer_count + $1, version = version + 1',
+        isFixed ? rowCount : 1,
+      );
+      return [200];
+    }),
   // It is public, and so greets no session.
   'POST /diner/sign': async () => [200, await first(sql('select text from notes'))],
   async 'POST /diner/photo'() {

@@ -156,3 +156,6 @@ create table guest_sessions (id text primary key, data text, expires_at timestam
 insert into guest_sessions (id, data) values ('guest', '[]');
 create table guest_counts (id serial primary key, total int);
 insert into guest_counts (total) values (0);
+create table diner_cheers (guest_id int primary key);
+create table diner_totals (id serial primary key, cheer_count int default 0, version int default 0);
+insert into diner_totals default values;

@@ -11,12 +11,13 @@ test('finds each, and clears its fix', { tags: ['slow', 'postgres'], timeout: RU
     'POST /diner/price pair',
     'POST /diner/leave pair',
     'POST /diner/hours pair',
+    'POST /diner/cheer twice',
   ]);
   expect(report.notes.filter((note) => note.includes('503'))).toEqual([expect.stringContaining('/diner/photo')]);
   vi.stubEnv('FIXED', '1');
   const retest = await run();
   expect(checksIn(retest, 'weak')).toEqual([]);
   expect(checksIn(retest, 'fine')).toContain('POST /diner/wish cut');
-  expect(retest.fixed).toHaveLength(3);
+  expect(retest.fixed).toHaveLength(4);
   expect(retest.notes.join()).not.toContain('503');
 });

@@ -18,8 +18,6 @@ import {
 } from '#core/compose/resilience/experiments/points.ts';
 import { mayRenewKey } from '#core/compose/resilience/experiments/renewed-keys.ts';
 import { lagsOf } from '#core/compose/resilience/experiments/replicas.ts';
-import { deletesAgain } from '#core/compose/resilience/experiments/second-deletions.ts';
-import { amountsMovedAgain, isDueOnce } from '#core/compose/resilience/experiments/second-transitions.ts';
 import {
   encryptedEdgesOf,
   failingInRaces,
@@ -35,13 +33,13 @@ import type { Experiment, ExperimentPlan, WriteFault } from '#core/compose/resil
 import { LateJobSearch } from './late-job-search.ts';
 import { Learner } from './learner.ts';
 import { Races } from './races.ts';
+import { sendInTurn } from './repeats.ts';
 import { ReplicaCheck } from './replica-check.ts';
 import { Tester, type Context } from './tester.ts';
 import type { Gap } from './two-clients.ts';
-import { afterLaterWrites, inState, onSameRecord } from './variants.ts';
+import { onSameRecord } from './variants.ts';
 
 const COUNTER_REPEATS = 6;
-const DAY_MS = 86_400_000;
 
 export class Procedure {
   readonly #context: Context;
@@ -235,8 +233,7 @@ export class Procedure {
     const { experiments, bench } = this.#context;
     for (const action of lagsOf(experiments.normalOf(write), bench.gates.replication.sets, bench.gates.background))
       await this.#tester.test({ write, sent: [write], action });
-    if (experiments.hasIdentity(write)) await this.#deliverAgain(write);
-    else if (!bench.writes.freshCopyOf(write)) await this.#sendAgain(write);
+    await sendInTurn(this.#context, this.#tester, write);
     // A hold lets the job overtake too. The delay comes first, so that it names that cause.
     for (const action of delaysOf(experiments.normalOf(write)))
       await this.#tester.test({ write, sent: [write], action });
@@ -244,28 +241,6 @@ export class Procedure {
     await this.#races.aboveZero(write);
     for (const action of cursorHoldsOf(experiments.normalOf(write), bench.gates.background))
       await this.#tester.test({ write, sent: [write, write], action });
-  }
-
-  /** A deletion, or a change of state, must not move its amount a second time. */
-  async #sendAgain(write: number): Promise<void> {
-    const { experiments, bench } = this.#context;
-    const inTurn = await this.#tester.referOnce({ write, sent: [write, write] });
-    const [normal, isDeletion] = [experiments.normalOf(write), experiments.isDeletion(write)];
-    const moved = amountsMovedAgain(normal, inTurn);
-    if (isDeletion ? !deletesAgain(normal, inTurn) : moved.length === 0) return;
-    await this.#tester.refer({ write, sent: [write] });
-    const { address = '', body } = bench.writes.learned[write]?.original?.request.spec ?? {};
-    const request = `${address.replace(/^[^?]*/, '')} ${atob(body ?? '')}`;
-    const [rows, tomorrow] = [await bench.stores.changes(), new Date(Date.now() + DAY_MS).toISOString()];
-    if (!isDeletion && !moved.some((one) => isDueOnce(one, rows, request, tomorrow))) return;
-    const again = inState(this.#context, write, await bench.stores.save(), { isLate: true });
-    await this.#tester.test({ write: again, sent: [again] });
-  }
-
-  async #deliverAgain(write: number): Promise<void> {
-    if (await this.#tester.test({ write, sent: [write, write] })) return;
-    for (const late of afterLaterWrites(this.#context, write))
-      if (await this.#tester.test({ write: late, sent: [late] })) return;
   }
 
   async #checkPairs(): Promise<void> {

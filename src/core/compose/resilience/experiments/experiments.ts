@@ -24,6 +24,7 @@ import { isWrite, NormalOutcome, pointKey, type Setting } from './normal-outcome
 import { comparesReads, isRace, meetsJob } from './points.ts';
 import { judgeRenewedKey } from './renewed-keys.ts';
 import { judgeLag, judgeReplicas } from './replicas.ts';
+import { judgeSecondCount } from './second-counts.ts';
 import { judgeSecondDeletion } from './second-deletions.ts';
 import { judgeRepair } from './slow-workers.ts';
 import { judgeOvertaken, judgeReads, judgeRolledBack } from './stale-reads.ts';
@@ -274,6 +275,7 @@ export class Experiments {
   }
 
   #judgeLate(normal: NormalOutcome, experiment: Experiment): Judgement {
+    if (this.#derived.get(experiment.write)?.isCounted) return judgeSecondCount(normal, experiment);
     if (this.isDeletion(experiment.write)) return judgeSecondDeletion(normal, experiment);
     if (this.hasIdentity(this.parentOf(experiment.write))) return judgeLate(normal, experiment);
     return { ...judgeSecondDeletion(normal, experiment), trigger: 'second-transition' };

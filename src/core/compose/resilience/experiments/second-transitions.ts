@@ -1,5 +1,5 @@
 /** Finds a request that sets a record's state, and whose repeat moves an amount elsewhere again, as a second refund does. Pure. */
-import type { RowChange } from '#protocol/store-changes.ts';
+import type { Row, RowChange } from '#protocol/store-changes.ts';
 import { isKeyName } from '#protocol/store-reading.ts';
 import type { Experiment } from '../recording/experiment-events.ts';
 import { columnOf, differencesOf } from './differences.ts';
@@ -13,6 +13,12 @@ type Moved = { column: string; by: number; records: string[] };
 
 /** A difference of two decimal numbers is not exact. */
 const TOLERANCE = 1e-6;
+
+const isEqual = (value: unknown, by: number): boolean => Math.abs(Math.abs(Number(value)) - Math.abs(by)) < TOLERANCE;
+
+/** A row holds a one by chance. */
+export const holdsAmount = (row: Row | null, by: number): boolean =>
+  !isEqual(1, by) && Object.entries(row ?? {}).some(([name, value]) => !isKeyName(name) && isEqual(value, by));
 
 /** `inTurn` sent the write twice. Empty unless the first has set a state that the second leaves alone. */
 export function amountsMovedAgain(normal: NormalOutcome, inTurn: Experiment): Moved[] {
@@ -30,7 +36,7 @@ export function amountsMovedAgain(normal: NormalOutcome, inTurn: Experiment): Mo
 
 /**
  * Whether the record itself holds the amount, which is then due only once. One that the `request` names may be an
- * instalment, and a record holds a one by chance. A write that sets a date after `tomorrow` may buy another period.
+ * instalment. A write that sets a date after `tomorrow` may buy another period.
  * `rows` are the changes of one write.
  */
 export function isDueOnce(
@@ -39,15 +45,12 @@ export function isDueOnce(
   request: string,
   tomorrow: string,
 ): boolean {
-  const equals = (value: unknown): boolean => Math.abs(Math.abs(Number(value)) - Math.abs(by)) < TOLERANCE;
-  const cells = rows
-    .filter((row) => records.includes(placeOf(row)))
-    .flatMap(({ before, after }) =>
-      Object.entries(before ?? {}).map(([name, from]) => ({ name, from, to: after?.[name] })),
-    );
-  const renews = cells.some(
-    ({ from, to }) => from !== to && /^\d{4}-\d\d-\d\d/.test(String(to)) && String(to) > tomorrow,
+  const own = rows.filter((row) => records.includes(placeOf(row)));
+  const renews = own.some(({ before, after }) =>
+    Object.entries((before && after) ?? {}).some(
+      ([name, to]) => before?.[name] !== to && /^\d{4}-\d\d-\d\d/.test(String(to)) && String(to) > tomorrow,
+    ),
   );
   const named = request.match(/\b\d+(?:\.\d+)?\b/g) ?? [];
-  return !renews && ![1, ...named].some(equals) && cells.some(({ name, from }) => !isKeyName(name) && equals(from));
+  return !renews && !named.some((one) => isEqual(one, by)) && own.some(({ before }) => holdsAmount(before, by));
 }

@@ -53,6 +53,11 @@ const findings: Texts = {
     '{request} échoue après le traitement de {places}, et son nouvel essai envoie une autre clé d’idempotence',
     '{request} falla después de atenderse {places}, y su reintento envía otra clave de idempotencia',
   ],
+  'resilience.write.seen.second-count': [
+    '{request} changes {places} again, although its repeat neither adds nor removes the row that is counted there',
+    '{request} modifie de nouveau {places}, alors que sa répétition n’ajoute ni ne supprime la ligne qui y est comptée',
+    '{request} vuelve a cambiar {places}, aunque su repetición no añade ni elimina la fila que allí se cuenta',
+  ],
   'resilience.write.seen.second-transition': [
     '{request} changes {places} again, although its record already has its new state',
     '{request} modifie de nouveau {places}, alors que son enregistrement a déjà son nouvel état',

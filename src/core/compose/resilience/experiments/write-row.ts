@@ -23,6 +23,7 @@ export const TRIGGERS = [
   'renewed-key',
   'second-deletion',
   'second-transition',
+  'second-count',
 ] as const;
 
 /** What tells one defect from another. */

@@ -214,6 +214,8 @@ export const recordedEvent = z.discriminatedUnion('type', [
     setup: z.enum(SETUPS).exactOptional(),
     isLast: z.literal(true).exactOptional(),
     isLate: z.literal(true).exactOptional(),
+    /** Its repeat skips a row, and must skip the number that counts it too. */
+    isCounted: z.literal(true).exactOptional(),
     /** The columns that Orrery has lowered in its state. */
     lowered: z.array(z.string()).exactOptional(),
     /** It is the write's nearest read, and shows what any request leaves. */

@@ -63,6 +63,11 @@ export const writeRemedies: Record<ResilienceMessage['text'], Text> = {
     'L’autre service prend le nouvel essai pour un nouvel appel. Dérivez la clé d’une valeur validée avant l’appel, comme l’id du panier.',
     'El otro servicio toma el reintento por una llamada nueva. Derive la clave de algo confirmado antes de la llamada, como el id del carrito.',
   ],
+  'resilience.write.fix.second-count': [
+    'Change the count or the sum only if the INSERT or DELETE has affected a row, in the same transaction.',
+    'Ne modifiez le compteur ou la somme que si l’INSERT ou le DELETE a touché une ligne, dans la même transaction.',
+    'Cambie el contador o la suma solo si el INSERT o el DELETE ha afectado a una fila, en la misma transacción.',
+  ],
   'resilience.write.fix.second-transition': [
     'Make the update of the state conditional on the old state, and move the amount only if that has changed a row.',
     'Conditionnez la mise à jour de l’état à l’ancien état, et ne déplacez le montant que si elle a modifié une ligne.',

@@ -1,0 +1,38 @@
+/** Sends a write again after it has taken effect, if that must not have an effect a second time. */
+import { countsAgain } from '#core/compose/resilience/experiments/second-counts.ts';
+import { deletesAgain } from '#core/compose/resilience/experiments/second-deletions.ts';
+import { amountsMovedAgain, isDueOnce } from '#core/compose/resilience/experiments/second-transitions.ts';
+import type { Context, Tester } from './tester.ts';
+import { afterLaterWrites, inState } from './variants.ts';
+
+const DAY_MS = 86_400_000;
+
+export async function sendInTurn(context: Context, tester: Tester, write: number): Promise<void> {
+  if (context.experiments.hasIdentity(write)) await deliverAgain(context, tester, write);
+  else if (!context.bench.writes.freshCopyOf(write)) await sendAgain(context, tester, write);
+}
+
+async function deliverAgain(context: Context, tester: Tester, write: number): Promise<void> {
+  if (await tester.test({ write, sent: [write, write] })) return;
+  for (const late of afterLaterWrites(context, write)) if (await tester.test({ write: late, sent: [late] })) return;
+}
+
+/** A deletion, a change of state, or a row that exists only once must not move its amount a second time. */
+async function sendAgain(context: Context, tester: Tester, write: number): Promise<void> {
+  const { experiments, bench } = context;
+  const inTurn = await tester.referOnce({ write, sent: [write, write] });
+  const [normal, isDeletion] = [experiments.normalOf(write), experiments.isDeletion(write)];
+  const moved = amountsMovedAgain(normal, inTurn);
+  if (!(isDeletion ? deletesAgain(normal, inTurn) : moved.length > 0 || countsAgain(normal, inTurn))) return;
+  await tester.refer({ write, sent: [write] });
+  const testAgain = async (traits?: { isCounted: true }): Promise<void> => {
+    const again = inState(context, write, await bench.stores.save(), { isLate: true, ...traits });
+    await tester.test({ write: again, sent: [again] });
+  };
+  if (isDeletion) return testAgain();
+  const { address = '', body } = bench.writes.learned[write]?.original?.request.spec ?? {};
+  const request = `${address.replace(/^[^?]*/, '')} ${atob(body ?? '')}`;
+  const [rows, tomorrow] = [await bench.stores.changes(), new Date(Date.now() + DAY_MS).toISOString()];
+  if (moved.some((one) => isDueOnce(one, rows, request, tomorrow))) await testAgain();
+  else if (countsAgain(normal, inTurn, rows)) await testAgain({ isCounted: true });
+}
