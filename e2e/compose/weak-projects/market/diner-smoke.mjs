@@ -8,4 +8,5 @@ await send('POST', '/diner/leave', { cookId: 1 });
 await send('POST', '/diner/photo');
 await send('POST', '/diner/hours', { hours: { monday: 8 } });
 await send('POST', '/diner/cheer');
+await send('POST', '/diner/close');
 await send('POST', '/diner/sign');

@@ -41,6 +41,13 @@ export const dinerRoutes = {
       );
       return [200];
     }),
+  'POST /diner/close': () =>
+    transaction(async (run) => {
+      const closed = await (isFixed ? run : sql)('update diner_tabs set closed_at = now() where closed_at is null');
+      if (closed.rowCount === 0) return [404];
+      await run('insert into diner_bills default values');
+      return [200];
+    }),
   // It is public, and so greets no session.
   'POST /diner/sign': async () => [200, await first(sql('select text from notes'))],
   async 'POST /diner/photo'() {

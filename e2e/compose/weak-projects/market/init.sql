@@ -159,3 +159,6 @@ insert into guest_counts (total) values (0);
 create table diner_cheers (guest_id int primary key);
 create table diner_totals (id serial primary key, cheer_count int default 0, version int default 0);
 insert into diner_totals default values;
+create table diner_tabs (id serial primary key, closed_at timestamptz);
+insert into diner_tabs default values;
+create table diner_bills (id serial primary key);

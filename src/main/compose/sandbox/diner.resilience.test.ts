@@ -12,12 +12,13 @@ test('finds each, and clears its fix', { tags: ['slow', 'postgres'], timeout: RU
     'POST /diner/leave pair',
     'POST /diner/hours pair',
     'POST /diner/cheer twice',
+    'POST /diner/close cut',
   ]);
   expect(report.notes.filter((note) => note.includes('503'))).toEqual([expect.stringContaining('/diner/photo')]);
   vi.stubEnv('FIXED', '1');
   const retest = await run();
   expect(checksIn(retest, 'weak')).toEqual([]);
   expect(checksIn(retest, 'fine')).toContain('POST /diner/wish cut');
-  expect(retest.fixed).toHaveLength(4);
+  expect(retest.fixed).toHaveLength(5);
   expect(retest.notes.join()).not.toContain('503');
 });

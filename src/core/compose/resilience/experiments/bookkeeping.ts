@@ -1,8 +1,10 @@
 /** Any request may count itself, or note its address in the session. One that leaves or lacks only that has failed cleanly. Pure. */
 import type { Change, Experiment } from '../recording/experiment-events.ts';
 import { differencesOf } from './differences.ts';
+import { placeOf } from './encode.ts';
 import { lastingCallIn } from './lasting-calls.ts';
-import type { NormalOutcome } from './normal-outcome.ts';
+import { isShared } from './log-tables.ts';
+import { isOnlyStamped, type NormalOutcome } from './normal-outcome.ts';
 
 /** Whether the request has failed, and has only updated rows, or only lacks some updates. */
 export function mayBeBookkeeping(normal: NormalOutcome, experiment: Experiment): boolean {
@@ -15,6 +17,17 @@ export function mayBeBookkeeping(normal: NormalOutcome, experiment: Experiment):
 }
 
 const areUpdates = (changes: readonly Change[]): boolean => changes.every(({ op }) => op === 'update');
+
+/** A timestamp may be the first use of a key. One such as `deleted_at` is none, because it keeps out the repeat in `inTurn`. */
+export const leavesFirstUse = (
+  normal: NormalOutcome,
+  experiment: Experiment,
+  inTurn: Experiment | undefined,
+): boolean =>
+  mayBeBookkeeping(normal, experiment) &&
+  normal.compared(experiment.changes).every(isOnlyStamped) &&
+  inTurn?.responses[1]?.isAcknowledged === true &&
+  differencesOf(normal.effect, normal.compared(inTurn.changes)).some((one) => !isShared(normal.setting, placeOf(one)));
 
 /** It must leave or lack all that `read` leaves from the same state, because a read may also complete the write's work. */
 export function failsAsRead(normal: NormalOutcome, experiment: Experiment, read: Experiment | undefined): boolean {

@@ -10,7 +10,7 @@ import type {
 } from '../recording/experiment-events.ts';
 import { LogIndex } from '../logs/log-index.ts';
 import type { ResilienceMessage } from '../message.ts';
-import { failsAsRead } from './bookkeeping.ts';
+import { failsAsRead, leavesFirstUse } from './bookkeeping.ts';
 import type { Difference } from './differences.ts';
 import { placeOf, placeUsedBy } from './encode.ts';
 import { judgeFailedCheck, judgeFailedRead } from './failed-reads.ts';
@@ -289,7 +289,9 @@ export class Experiments {
     // Older recordings lack the flag.
     if (action.isRetried ?? isRepeat)
       return judgeRenewedKey(normal, experiment) ?? judgeRetry(normal, this.like({ write, sent })[0], experiment);
-    if (failsAsRead(normal, experiment, this.readInPlaceOf(write))) return { kind: null, differences: [], remarks: [] };
+    const [inTurn] = this.like({ write, sent: [write, write] });
+    if (failsAsRead(normal, experiment, this.readInPlaceOf(write)) || leavesFirstUse(normal, experiment, inTurn))
+      return { kind: null, differences: [], remarks: [] };
     if (action.type === 'error') return judgeFailedStatement(normal, experiment);
     return (action.isRead ? judgeFailedRead : judgeSingle)(normal, experiment);
   }

@@ -8,7 +8,7 @@ import { isWithdrawn, recordsIn } from './failure-records.ts';
 import { isBypassed, isMerged, isOnlyUnfinished } from './job-entries.ts';
 import { lastingCallIn } from './lasting-calls.ts';
 import { auditLogsIn, isLoggedDelivery, requestLogsIn } from './log-tables.ts';
-import { callKey, isOnlyStamped, isWrite, type NormalOutcome, type UsualCall } from './normal-outcome.ts';
+import { callKey, isWrite, type NormalOutcome, type UsualCall } from './normal-outcome.ts';
 import { messageInDoubt, occurrencesOf } from './points.ts';
 import type { Cause } from './write-row.ts';
 import { transientIn } from './undone-steps.ts';
@@ -187,8 +187,7 @@ export function judgeSingle(normal: NormalOutcome, experiment: Experiment): Judg
   }
   // A row in another state than usual, such as an unpaid order, records the failure honestly.
   const isHonest = differences.some(isOtherState);
-  // A timestamp may be the first use of a token, which any request leaves.
-  const isClean = kept.every((change) => isOnlyStamped(change) || isWithdrawn(change, expected.changes));
+  const isClean = kept.every((change) => isWithdrawn(change, expected.changes));
   if (isClean && lastingCallIn(normal, experiment)) return { kind: 'partial-write', differences, remarks };
   if (isClean || isHonest) return { kind: null, differences: [], remarks };
   const isLogged = kept.every((change) => change.op === 'insert' && normal.setting.logs?.includes(placeOf(change)));

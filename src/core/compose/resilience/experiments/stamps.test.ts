@@ -21,9 +21,24 @@ test('a stamp must be there, with any value', () => {
   expect(kindUnderCut({ rows: [member], statuses: [500] })).toBe('partial-write');
 });
 
-test('a time of last use may be lost, and may be all that a failed request leaves', () => {
+test('a time of last use may be lost', () => {
   expect(kindUnderCut({ rows: [member] }, ['db: invites.used_at'])).toBeNull();
-  expect(kindUnderCut({ rows: [used()], statuses: [500] })).toBeNull();
+});
+
+test.each([
+  ['a read leaves too', [used()], 409, null],
+  ['no read leaves', [], 409, 'partial-write'],
+  ['lets a repeat in', [], 200, null],
+  ['keeps a repeat out, where there is no read', undefined, 409, 'partial-write'],
+])('a failed request leaves only a stamp that %s', (_, byRead, status, kind) => {
+  const notes = new Notes(WRITES).learn(0, { rows: [member, used()] }, { rows: [member, used()] });
+  const second = status === 200 ? [inserted('members', { id: 41 })] : [];
+  notes.run({ write: 0, sent: [0, 0] }, { rows: [member, used(), ...second], statuses: [200, status] });
+  if (byRead) {
+    notes.record({ type: 'write-derived', atMs: 0, write: 9, of: 0, isRead: true });
+    notes.run({ write: 9, sent: [9] }, { rows: byRead });
+  }
+  expect(notes.experiments.judge(notes.run(CUT, { rows: [used()], statuses: [500] })).kind).toBe(kind);
 });
 
 test('a late webhook may renew its stamp', () => {
