@@ -22,6 +22,12 @@ test.each([
     request({ event_id: ID }, [['Cookie', 'a=b']], { target: '/hooks' }),
     true,
   ],
+  ['a payment’s id, to a webhook', request({ data: { payment_id: 'pi_1' } }, [], { target: '/webhooks/pay' }), true],
+  [
+    'a URL for a new webhook',
+    request({ shop_id: 'shop_1', url: 'https://a.test' }, [], { target: '/webhooks' }),
+    false,
+  ],
   ['a number', request({ id: 7 }), false],
   ['the id of a JSON-RPC call', request({ id: ID, method: 'add' }), false],
   ['no JSON object', request(null), false],

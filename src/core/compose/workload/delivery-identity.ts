@@ -1,4 +1,5 @@
 /** Tells a request that names itself, and so must take effect once however often it is delivered. Pure. */
+import { isKeyName } from '#protocol/store-reading.ts';
 import { isToken, replaceFields, type BodyField } from './body-fields.ts';
 import { parseJson } from './json-text.ts';
 import { fieldsIn, isAuthenticated, type Captured } from './learned-requests.ts';
@@ -16,6 +17,18 @@ const OWN_IDS_MAX = 3;
 const isSupplied = (id: string, { startUs }: Captured, earlier: readonly Captured[]): boolean =>
   earlier.some((other) => other.startUs < startUs && other.response.body?.includes(id));
 
+/** A webhook may be known by its payment or its message. A request with a URL rather registers a webhook. */
+function namesNewRecord(request: Captured, earlier: readonly Captured[]): boolean {
+  const fields = fieldsIn(request);
+  const isNew = (id: string): boolean =>
+    !isSupplied(id, request, earlier) &&
+    earlier.every(({ startUs, body }) => startUs >= request.startUs || !body.includes(id));
+  return (
+    fields.every(({ value }) => !/^https?(?::|%3A)/i.test(value)) &&
+    fields.some(({ name, value }) => isKeyName(name) && TYPED_ID.test(value) && isNew(value))
+  );
+}
+
 /** An id counts unless one of the `earlier` responses supplied it. */
 export function hasOwnIdentity(request: Captured, earlier: readonly Captured[]): boolean {
   const { headers, body, target } = request;
@@ -26,6 +39,7 @@ export function hasOwnIdentity(request: Captured, earlier: readonly Captured[]):
   const isWebhook = /hook/i.test(target);
   const isOwn = (id: unknown): boolean =>
     typeof id === 'string' && (isWebhook ? TYPED_ID : GENERATED_ID).test(id) && !isSupplied(id, request, earlier);
+  if (isWebhook && namesNewRecord(request, earlier)) return true;
   return Object.entries(fields).some(([name, value]) => {
     if (name === 'id') return fields['method'] === undefined && isOwn(value);
     // In a user's request, an event is more likely a concert.
