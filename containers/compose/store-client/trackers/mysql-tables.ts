@@ -8,7 +8,7 @@ export type Hex = string | null;
 /** Returns the rows of the last statement, with every value as text. */
 export type Query = <Values extends (string | null)[] = string[]>(sql: string) => Promise<Values[]>;
 
-export type Column = { name: string; type: string; isGenerated: boolean };
+export type Column = { name: string; type: string; isGenerated: boolean; isFlag: boolean };
 /** An index's columns, each with the length of its prefix. */
 type Index = { columns: Column[]; definition: string };
 /** A foreign key that changes the child's rows when the parent's change. */
@@ -82,9 +82,10 @@ export function partOf({ columns }: Table, image: string, part: readonly Column[
   return part.map((column) => hexes[columns.indexOf(column)]).join();
 }
 
-function cellOf({ type }: Column, hex: Hex | undefined): Cell {
+function cellOf({ type, isFlag }: Column, hex: Hex | undefined): Cell {
   if (hex === null || hex === undefined) return null;
   const bytes = Buffer.from(hex, 'hex');
+  if (isFlag && /^[01]$/.test(bytes.toString())) return bytes.toString() === '1';
   if (NUMBER.test(type)) return numberCell(bytes.toString());
   return BINARY.test(type) ? bytesCell(bytes) : textCell(bytes.toString());
 }
@@ -206,10 +207,11 @@ export async function readTables(query: Query): Promise<Table[]> {
   for (const [from, [[database = '', name = '', engine, options] = []]] of listed) {
     if (isTrackingName(name)) continue;
     const described = allColumns.get(from) ?? [];
-    const columns = described.map(([column = '', type = '', , extra = '']) => ({
+    const columns = described.map(([column = '', type = '', fullType = '', extra = '']) => ({
       name: column,
       type,
       isGenerated: /(VIRTUAL|STORED) GENERATED/.test(extra),
+      isFlag: /^(?:tinyint|bit)\(1\)/.test(fullType),
     }));
     const own = indexesOf(columns, allIndexes.get(from) ?? []);
     const locator = own[0]?.columns ?? [];

@@ -13,6 +13,7 @@ import { guestbookRoutes } from './guestbook.mjs';
 import { kioskRoutes } from './kiosk.mjs';
 import { ledgerRoutes } from './ledger.mjs';
 import { officeRoutes } from './office.mjs';
+import { salonRoutes } from './salon.mjs';
 import { shelfRoutes } from './shelf.mjs';
 import { studioRoutes } from './studio.mjs';
 import { wikiRoutes } from './wiki.mjs';
@@ -62,6 +63,7 @@ const routes = {
   ...bankRoutes,
   ...clinicRoutes,
   ...dinerRoutes,
+  ...salonRoutes,
   ...guestbookRoutes,
   ...forumRoutes,
   ...kioskRoutes,

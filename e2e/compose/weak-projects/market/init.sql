@@ -162,3 +162,7 @@ insert into diner_totals default values;
 create table diner_tabs (id serial primary key, closed_at timestamptz);
 insert into diner_tabs default values;
 create table diner_bills (id serial primary key);
+create table salon_clients (id serial primary key, secret text, credits int default 100);
+create table salon_codes (id serial primary key);
+insert into salon_codes default values;
+create table salon_visits (id serial primary key, status int);

@@ -5,8 +5,9 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { RowChange } from '#protocol/store-changes.ts';
 import { columnOf } from '#core/compose/resilience/experiments/differences.ts';
-import { placeOf } from '#core/compose/resilience/experiments/encode.ts';
+import { isEnum, placeOf } from '#core/compose/resilience/experiments/encode.ts';
 import type { TimedCall } from '#core/compose/resilience/experiments/late-jobs.ts';
+import { renewedIn } from '#core/compose/resilience/experiments/stamps.ts';
 import type { HttpResponse } from '#core/compose/resilience/recording/response-classifier.ts';
 import { kindOf, type Captured, type StoredRecords } from '#core/compose/workload/learned-requests.ts';
 import type { Gates, SeenCall } from './gates.ts';
@@ -32,6 +33,9 @@ export type Step = {
   keptColumns?: string[];
   /** The columns in which one value has replaced another, since the previous step. */
   rewritten?: string[];
+  /** The columns that have got a new secret or a future date: from it, and between the previous step and this one. */
+  renewed?: string[];
+  renewedBefore?: string[];
   /** The tables to which rows were added between the previous step and this one. */
   appendedBefore?: string[];
 };
@@ -47,6 +51,11 @@ const [RESPONSE_MS, SETTLE_MS] = [10_000, 1_000];
 const CAPTURE_MS = 3_000;
 /** Bounds the memory. */
 const [READS_MAX, CALLS_MAX] = [500, 100_000];
+
+const DAY_MS = 86_400_000;
+
+/** A later date is in the future, in whichever time zone it is stored. */
+export const tomorrow = (): string => new Date(Date.now() + DAY_MS).toISOString();
 
 const placesIn = (changes: RowChange[]): string[] => [...new Set(changes.map(placeOf))].toSorted();
 const appendedIn = (changes: RowChange[]): string[] => placesIn(changes.filter(({ before }) => before === null));
@@ -65,6 +74,7 @@ export const transitionsIn = (changes: RowChange[]): string[] =>
   changes.flatMap(({ table, before, after }) =>
     Object.entries((before && after) ?? {}).flatMap(([name, to]) => {
       const from = before?.[name];
+      if (isEnum(name, to)) return to === from ? [] : `${table}.${name} ${to}`;
       if (typeof from === 'number' && typeof to === 'number') return to < from ? `${table}.${name} lowered` : [];
       return to !== from && to !== null && STATE.test(String(to)) ? `${table}.${name} ${to}` : [];
     }),
@@ -173,7 +183,11 @@ export class Journey {
   async #stateNow(name: string): Promise<Step> {
     const changes = await this.#stores.changes();
     this.#gates.catalog.addChanges(changes);
-    const before = { appendedBefore: appendedIn(changes), rewritten: rewrittenIn(changes) };
+    const before = {
+      appendedBefore: appendedIn(changes),
+      rewritten: rewrittenIn(changes),
+      renewedBefore: renewedIn(changes, tomorrow()),
+    };
     return {
       name,
       state: await this.#stores.save(),
@@ -198,6 +212,7 @@ export class Journey {
     [step.changed, step.appended] = [placesIn(changes), appendedIn(changes)];
     [step.keptColumns, step.transitions] = [keptColumnsIn(changes), transitionsIn(changes)];
     step.rewritten = [...new Set([...(step.rewritten ?? []), ...rewrittenIn(changes)])];
+    step.renewed = renewedIn(changes, tomorrow());
     step.isIdle = this.#writtenMs < (step.sentMs ?? 0);
     this.#state = await this.#stores.save();
     step.stateAfter = this.#state;

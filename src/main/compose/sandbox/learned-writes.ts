@@ -9,6 +9,7 @@ import { parseJson } from '#core/compose/workload/json-text.ts';
 import {
   credentialsOf,
   isCredentialWrite,
+  isReadRequest,
   kindOf,
   pathOf,
   type Captured,
@@ -17,7 +18,7 @@ import {
 import { redeemsToken, storesPassword } from '#core/compose/workload/redeemed-tokens.ts';
 import { pageOf } from '#core/compose/workload/redirect-page.ts';
 import { fromByteString } from '#core/compose/workload/shell-words.ts';
-import { labelWrites } from '#core/compose/workload/write-action.ts';
+import { labelWrites, plainLabelOf } from '#core/compose/workload/write-action.ts';
 import type { Step as ChainStep } from '#core/compose/workload/write-steps.ts';
 import { bodyOf, repeatableHeaders, withHeaders, type Header } from '#core/shared/input/request-spec.ts';
 import { addressedOf, addressOf, isNamed } from '../resilience/learning-notebook.ts';
@@ -131,6 +132,15 @@ export function seenIn(journey: Journey): SeenWrite[] {
   const exchanges = exchangesIn(journey);
   return labelled(journey.steps.filter((step) => isWrite(step, exchanges))).flatMap(({ step, shown }) =>
     shown === null ? [] : { label: shown, changed: step.changed },
+  );
+}
+
+/** The kinds of write that have only ever failed, and so have no normal outcome. */
+export function refusedIn(steps: readonly Step[]): string[] {
+  const sent = steps.flatMap(({ captured }) => (captured && !isReadRequest(captured) ? captured : []));
+  const labelOf = (one: Captured): string => plainLabelOf(addressedOf(withoutShortIds(addressIn(one) ?? ''), one));
+  return [...Map.groupBy(sent.filter(addressIn), labelOf)].flatMap(([label, same]) =>
+    same.every((one) => kindOf(one) === 'unsuccessful') ? label : [],
   );
 }
 

@@ -2,10 +2,9 @@
 import { countsAgain } from '#core/compose/resilience/experiments/second-counts.ts';
 import { deletesAgain } from '#core/compose/resilience/experiments/second-deletions.ts';
 import { amountsMovedAgain, isDueOnce } from '#core/compose/resilience/experiments/second-transitions.ts';
+import { tomorrow } from './journey.ts';
 import type { Context, Tester } from './tester.ts';
 import { afterLaterWrites, inState } from './variants.ts';
-
-const DAY_MS = 86_400_000;
 
 export async function sendInTurn(context: Context, tester: Tester, write: number): Promise<void> {
   if (context.experiments.hasIdentity(write)) await deliverAgain(context, tester, write);
@@ -32,7 +31,7 @@ async function sendAgain(context: Context, tester: Tester, write: number): Promi
   if (isDeletion) return testAgain();
   const { address = '', body } = bench.writes.learned[write]?.original?.request.spec ?? {};
   const request = `${address.replace(/^[^?]*/, '')} ${atob(body ?? '')}`;
-  const [rows, tomorrow] = [await bench.stores.changes(), new Date(Date.now() + DAY_MS).toISOString()];
-  if (moved.some((one) => isDueOnce(one, rows, request, tomorrow))) await testAgain();
+  const rows = await bench.stores.changes();
+  if (moved.some((one) => isDueOnce(one, rows, request, tomorrow()))) await testAgain();
   else if (countsAgain(normal, inTurn, rows)) await testAgain({ isCounted: true });
 }

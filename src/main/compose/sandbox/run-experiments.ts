@@ -2,6 +2,8 @@
 import { edgeOf, type ServiceEdge } from '#core/compose/resilience/edge.ts';
 import { Values } from '#core/compose/resilience/experiments/encode.ts';
 import { valueTextsOf } from '#core/compose/resilience/experiments/difference-rows.ts';
+import { renewedByFew } from '#core/compose/resilience/experiments/stamps.ts';
+import { listOf } from '#core/compose/resilience/experiments/write-results.ts';
 import { message, type ResilienceMessage } from '#core/compose/resilience/message.ts';
 import type { EventOf, RecordedEvent } from '#core/compose/resilience/recording/events.ts';
 import type { ExperimentCall, WriteFault } from '#core/compose/resilience/recording/experiment-events.ts';
@@ -13,7 +15,7 @@ import { watchPolls } from './background.ts';
 import type { Bench } from './bench.ts';
 import type { Gates } from './gates.ts';
 import type { Journey } from './journey.ts';
-import type { LearnedWrite } from './learned-writes.ts';
+import { refusedIn, type LearnedWrite } from './learned-writes.ts';
 import { Procedure } from './procedure.ts';
 import { findQueries } from './queries.ts';
 import { confirmRivals, type Rival } from './rival-reads.ts';
@@ -74,10 +76,10 @@ export async function runExperiments(
     ...watched.setting,
     ignored: [...(options.ignoredDestinations ?? [])],
     background: polls.map(({ from, to, port, name }) => ({ from, to, port, name })),
+    renewed: renewedByFew(site.journey.steps),
     ...describeWrites(writes),
   });
-  for (const { service, cause } of site.stores.untracked)
-    record({ type: 'note', atMs: Date.now(), note: message('resilience.write.untracked', { service, cause }) });
+  for (const note of openingNotesOf(site)) record({ type: 'note', atMs: Date.now(), note });
   for (const [write, { reason }] of writes.entries())
     if (reason !== null) record({ type: 'write-untested', atMs: Date.now(), write, reason });
   const { experiments } = assessment;
@@ -97,6 +99,14 @@ export async function runExperiments(
   for (const note of closingNotesOf(site, signal.aborted)) record({ type: 'note', atMs: Date.now(), note });
   record({ type: 'ended', atMs: Date.now(), end: signal.aborted ? 'stopped' : 'complete', leftWorking: null });
   return assessment;
+}
+
+function openingNotesOf({ stores, journey }: Site): ResilienceMessage[] {
+  const names = listOf(refusedIn(journey.steps));
+  return [
+    ...(names ? [message('resilience.write.refused', { names })] : []),
+    ...stores.untracked.map(({ service, cause }) => message('resilience.write.untracked', { service, cause })),
+  ];
 }
 
 const closingNotesOf = ({ services }: Site, isStopped: boolean): ResilienceMessage[] => [

@@ -4,7 +4,8 @@ import { differencesOf } from './differences.ts';
 import { placeOf } from './encode.ts';
 import { lastingCallIn } from './lasting-calls.ts';
 import { isShared } from './log-tables.ts';
-import { isOnlyStamped, type NormalOutcome } from './normal-outcome.ts';
+import type { NormalOutcome } from './normal-outcome.ts';
+import { isOnlyStamped } from './stamps.ts';
 
 /** Whether the request has failed, and has only updated rows, or only lacks some updates. */
 export function mayBeBookkeeping(normal: NormalOutcome, experiment: Experiment): boolean {

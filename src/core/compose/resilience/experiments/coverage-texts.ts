@@ -90,6 +90,11 @@ export const coverageTexts: Record<ResilienceMessage['text'], Text> = {
     'les tâches de {service} n’ont pas été testées, car il attend plus de 11 s entre deux interrogations. Il n’a servi qu’à réparer les résultats faux. Réduisez cette attente pour le test',
     'las tareas de {service} no se probaron, porque espera más de 11 s entre consultas. Solo se ejecutó para reparar resultados erróneos. Acorte esa espera para la prueba',
   ],
+  'resilience.write.refused': [
+    'not tested, because it did not succeed in the smoke test: {names}',
+    'non testé, faute d’avoir réussi dans le test de fumée : {names}',
+    'sin probar, porque no tuvo éxito en la prueba de humo: {names}',
+  ],
   'resilience.write.disguised': [
     'a response with a success status was taken for a failure, because it had another message: {names}. A client that reads only the status would lose that write',
     'une réponse avec un statut de succès a été prise pour un échec, car elle portait un autre message : {names}. Un client qui ne lit que le statut perdrait cette écriture',

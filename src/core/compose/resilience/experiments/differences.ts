@@ -23,6 +23,13 @@ export const ANY_ROW = -1;
 export const columnOf = (change: Pick<Change, 'store' | 'table'>, column: string): string =>
   `${placeOf(change)}.${column}`;
 
+/** Two words with digits are rather two numbers of a sequence, such as `ORD-0041`. */
+export const isOtherState = (difference: Difference): boolean =>
+  difference.column !== undefined &&
+  difference.type === 'value' &&
+  Boolean(difference.expected?.isLabel && difference.seen?.isLabel) &&
+  !(difference.expected?.isNumbered && difference.seen?.isNumbered);
+
 /** A retry gets new ids, so a value also matches if it differs only in those. */
 const isSame = (a: ChangedCell | undefined, b: ChangedCell | undefined): boolean =>
   a?.to === b?.to || (a?.masked !== undefined && a.masked === b?.masked);

@@ -1,5 +1,6 @@
 /** Turns changed rows into their recorded form, in which numbers stand for the values. Pure. */
 import type { Cell, Row, RowChange } from '#protocol/store-changes.ts';
+import { isStateName } from '#protocol/row-state.ts';
 import { isKeyName } from '#protocol/store-reading.ts';
 import type { Change, ChangedCell, ExperimentCall } from '../recording/experiment-events.ts';
 import { editOf } from './edit.ts';
@@ -7,12 +8,20 @@ import { outlineOf } from './outlines.ts';
 
 /** A UUID, a MongoDB object id, or a number. */
 const ID = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|[\da-f]{24}|\d+/gi;
+const JSON_NUMBER = /"([\w -]{1,60})": ?(?=\d)/g;
 const NEW_ID = '\0';
 export const WORD = /^\p{L}[\p{L}\d_ -]{0,39}$/u;
 /** A date with its time, or the seconds, milliseconds or microseconds since 1970. */
 export const TIME = /\d{4}-\d\d-\d\d[ T]\d\d:|\b[12]\d{9}(?:\d{3}){0,2}\b/;
 const SHOWN_MAX = 40;
 export const SECRET_LENGTH_MIN = 20;
+
+/** A larger number may be the status of a response. */
+const ENUM_MAX = 99;
+
+/** Rails and Django often store a state as a small number. */
+export const isEnum = (name: string, value: Cell): boolean =>
+  Number.isInteger(value) && Math.abs(Number(value)) <= ENUM_MAX && isStateName(name);
 
 export type Circumstances = {
   /** What the steps before a fresh copy have changed. Their rows get new ids each time, and are named by their position. */
@@ -109,7 +118,9 @@ export class Values {
       const cells = after === null ? {} : this.#cellsOf(before, after, newIds);
       for (const [name, cell] of op === 'insert' ? Object.entries(cells) : [])
         if (statuses.includes(Number(whole[name]))) cell.isStatus = true;
-      const isSession = op === 'insert' && Object.values(whole).some(isIssued);
+      // An account may hold its own token.
+      const isAccount = Object.keys(whole).some((name) => /passw/i.test(name));
+      const isSession = op === 'insert' && !isAccount && Object.values(whole).some(isIssued);
       return { store, table, op, key: id, cells, ...(isSession && { isSession }) };
     });
   }
@@ -134,19 +145,24 @@ export class Values {
         const [from = null, to = null] = [before?.[name], after[name]];
         // In a young database a counter often equals an id, and masking it would hide a lost update.
         const mayRefer = before === null || typeof to === 'string' || isKeyName(name);
-        const masked = mayRefer && to !== null ? withoutIds(String(to), newIds) : null;
+        const isState = typeof to === 'boolean' || isEnum(name, to);
+        const masked =
+          mayRefer && to !== null && (!isState || isKeyName(name)) ? withoutIds(String(to), newIds, from) : null;
         const [edit, outline] = [editOf(from, to), this.#outlineOf(from, to, newIds)];
         const cell = {
           ...(before !== null && { from: this.#idOf(from) }),
           to: this.#idOf(to),
           ...(before !== null && from === null && { wasNull: true as const }),
-          ...(typeof from !== 'string' && Boolean(from) && { wasSet: true as const }),
+          ...(typeof from !== 'string' && Boolean(from) && !isEnum(name, from) && { wasSet: true as const }),
           ...(masked !== null && { masked: this.#idOf(masked) }),
           ...(outline !== null && { outline }),
           ...(edit !== null && { edit: this.#idOf(edit) }),
-          ...(typeof from === 'number' && typeof to === 'number' && { by: Number((to - from).toPrecision(12)) }),
-          ...((typeof to === 'boolean' || (typeof to === 'string' && WORD.test(to))) && { isLabel: true as const }),
+          ...(typeof from === 'number' &&
+            typeof to === 'number' &&
+            !isState && { by: Number((to - from).toPrecision(12)) }),
+          ...((isState || (typeof to === 'string' && WORD.test(to))) && { isLabel: true as const }),
           ...(typeof to === 'string' && WORD.test(to) && /\d/.test(to) && { isNumbered: true as const }),
+          ...((to === null || to === '') && { isEmpty: true as const }),
           ...(to === 0 && { isZero: true as const }),
           ...(TIME.test(String(to)) && { isTime: true as const }),
         };
@@ -159,7 +175,7 @@ export class Values {
     const outline = outlineOf(to);
     if (outline === null) return null;
     if (outline === outlineOf(from)) return 'same';
-    return { to: this.#idOf(outline), masked: this.#idOf(withoutIds(outline, newIds) ?? outline) };
+    return { to: this.#idOf(outline), masked: this.#idOf(withoutIds(outline, newIds, from) ?? outline) };
   }
 
   #idOf(value: Cell): number {
@@ -170,8 +186,18 @@ export class Values {
   }
 }
 
-/** Null if the text holds none of the ids. */
-function withoutIds(text: string, ids: ReadonlySet<string>): string | null {
-  const masked = ids.has(text) ? NEW_ID : text.replaceAll(ID, (id) => (ids.has(id) ? NEW_ID : id));
+/** Null if the text holds none of the ids. A JSON field that had a number `before`, and is no key, is a counter. */
+function withoutIds(text: string, ids: ReadonlySet<string>, before: Cell): string | null {
+  const counters = new Set(
+    [...String(before).matchAll(JSON_NUMBER)].flatMap(([, name = '']) => (isKeyName(name) ? [] : name)),
+  );
+  const counts = new Set(
+    [...text.matchAll(JSON_NUMBER)].flatMap(({ 0: start, 1: name = '', index }) =>
+      counters.has(name) ? index + start.length : [],
+    ),
+  );
+  const masked = ids.has(text)
+    ? NEW_ID
+    : text.replaceAll(ID, (id, index: number) => (ids.has(id) && !counts.has(index) ? NEW_ID : id));
   return masked === text ? null : masked;
 }

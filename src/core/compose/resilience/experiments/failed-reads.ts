@@ -1,8 +1,8 @@
 /** Finds the writes that take a failed read for an empty result, and go on. Pure. */
 import { isKeyName } from '#protocol/store-reading.ts';
 import type { Action, Experiment } from '../recording/experiment-events.ts';
-import type { Difference } from './differences.ts';
-import { isJobRow, isOtherState, judgeSingle, split, type Judgement } from './judge.ts';
+import { isOtherState, type Difference } from './differences.ts';
+import { isJobRow, judgeSingle, split, type Judgement } from './judge.ts';
 import { callKey, isWrite, type NormalOutcome, type UsualCall } from './normal-outcome.ts';
 import { placeOf, tableOf } from './encode.ts';
 import { at, endsTransaction, meetsJob, occurrencesOf, opensTransaction } from './points.ts';

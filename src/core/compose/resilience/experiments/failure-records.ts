@@ -1,17 +1,17 @@
 /** Recognizes the new rows that a failed request has marked as such. `usual` are the changes of requests without a fault. Pure. */
 import { isKeyName } from '#protocol/store-reading.ts';
 import type { Change, ChangedCell } from '../recording/experiment-events.ts';
-import type { Difference } from './differences.ts';
+import { STAMP, type Difference } from './differences.ts';
 import { placeOf } from './encode.ts';
 
 function differsFromAll(
   row: Change,
   usual: readonly Change[],
-  differs: (own: ChangedCell, other: ChangedCell) => boolean,
+  differs: (own: ChangedCell, other: Partial<ChangedCell>) => boolean,
 ): boolean {
   const models = usual.filter((one) => one.op === 'insert' && placeOf(one) === placeOf(row));
   const differsFrom = ({ cells }: Change): boolean =>
-    Object.entries(row.cells).some(([name, cell]) => cells[name] !== undefined && differs(cell, cells[name]));
+    Object.entries(row.cells).some(([name, cell]) => differs(cell, cells[name] ?? {}));
   return row.op === 'insert' && models.length > 0 && models.every(differsFrom);
 }
 
@@ -34,7 +34,7 @@ export const recordsFailure = (row: Change, usual: readonly Change[]): boolean =
 export function attemptLogsIn(changes: readonly Change[], usual: readonly Change[]): string[] {
   const refers = ({ cells }: Change): boolean =>
     Object.entries(cells).some(
-      ([name, { masked }]) => (isKeyName(name) || masked !== undefined) && !/^_?id$/i.test(name),
+      ([name, { masked }]) => masked !== STAMP && (isKeyName(name) || masked !== undefined) && !/^_?id$/i.test(name),
     );
   return changes
     .filter((row) => recordsFailure(row, usual) && !refers(row))

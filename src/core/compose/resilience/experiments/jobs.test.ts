@@ -42,8 +42,8 @@ describe('an event whose fee a worker stores', () => {
   });
 
   test.each([
-    ['job', job('INSERT fees'), 10_000],
-    ['request', enqueue, 10_000],
+    ['job', job('INSERT fees'), 65_000],
+    ['request', enqueue, 65_000],
   ])('a %s that fails without a trace has time for a retry or a sweep', (_, point, expectedMs) => {
     const notes = new Notes(WRITES).learn(0, normal);
     const failed = notes.run(cut(point), { rows: [event] });

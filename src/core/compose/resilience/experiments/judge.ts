@@ -2,10 +2,19 @@
 import type { ResilienceMessage } from '../message.ts';
 import type { Change, Experiment } from '../recording/experiment-events.ts';
 import type { WeaknessKind } from '../weakness-kind.ts';
-import { columnOf, compareCounts, differencesOf, volatileColumns, type Difference } from './differences.ts';
+import {
+  columnOf,
+  compareCounts,
+  differencesOf,
+  isOtherState,
+  STAMP,
+  volatileColumns,
+  type Difference,
+} from './differences.ts';
 import { placeOf, tableOf } from './encode.ts';
 import { isWithdrawn, recordsIn } from './failure-records.ts';
 import { isBypassed, isMerged, isOnlyUnfinished } from './job-entries.ts';
+import { keepsAmount } from './kept-amounts.ts';
 import { lastingCallIn } from './lasting-calls.ts';
 import { auditLogsIn, isLoggedDelivery, requestLogsIn } from './log-tables.ts';
 import { callKey, isWrite, type NormalOutcome, type UsualCall } from './normal-outcome.ts';
@@ -90,11 +99,6 @@ export const isSurplus = (difference: Difference): boolean =>
   difference.column === undefined
     ? difference.type === 'extra'
     : (difference.seen?.by ?? 0) / (difference.expected?.by ?? Infinity) > 1;
-
-export const isOtherState = (difference: Difference): boolean =>
-  difference.column !== undefined &&
-  difference.type === 'value' &&
-  Boolean(difference.expected?.isLabel && difference.seen?.isLabel);
 
 /** Whether only values of new rows are wrong. A few references may have agreed on a random one. */
 export const mayDifferByChance = ({ differences }: Judgement): boolean =>
@@ -186,13 +190,16 @@ export function judgeSingle(normal: NormalOutcome, experiment: Experiment): Judg
     };
   }
   // A row in another state than usual, such as an unpaid order, records the failure honestly.
-  const isHonest = differences.some(isOtherState);
+  const isHonest = differences.some(isOtherState) && !keepsAmount(experiment, kept, differences);
   const isClean = kept.every((change) => isWithdrawn(change, expected.changes));
   if (isClean && lastingCallIn(normal, experiment)) return { kind: 'partial-write', differences, remarks };
   if (isClean || isHonest) return { kind: null, differences: [], remarks };
   const isLogged = kept.every((change) => change.op === 'insert' && normal.setting.logs?.includes(placeOf(change)));
   return { kind: 'partial-write', differences, remarks, ...(isLogged && { logs: [...new Set(kept.map(placeOf))] }) };
 }
+
+/** A date that is counted from now moves with every delivery. */
+const isRenewal = (one: Difference): boolean => one.op === 'update' && one.seen?.masked === STAMP && !one.seen.wasNull;
 
 /** Judges a request that has already taken effect, and is delivered again after later writes. It must not undo them. */
 export function judgeLate(normal: NormalOutcome, { changes }: Experiment): Judgement {
@@ -203,6 +210,7 @@ export function judgeLate(normal: NormalOutcome, { changes }: Experiment): Judge
       isIn(scope, difference) &&
       !normal.isQueue(difference.store) &&
       !isJobRow(normal, difference) &&
+      !isRenewal(difference) &&
       !isLoggedDelivery(normal, difference),
   );
   return { kind: judged.differences.length > 0 ? 'repeated-write' : null, ...judged };

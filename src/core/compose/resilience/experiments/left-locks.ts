@@ -1,11 +1,12 @@
 /** Finds a lock, a state or a counter that an interrupted write has left, and that nothing ends. Pure. */
 import { formatRoundedMs, message } from '../message.ts';
 import type { Change, Experiment } from '../recording/experiment-events.ts';
-import { differencesOf } from './differences.ts';
+import { differencesOf, isOtherState } from './differences.ts';
 import { placeOf, tableOf } from './encode.ts';
-import { isOtherState, unservedIn, type Judgement } from './judge.ts';
-import { callKey, isOnlyStamped, type NormalOutcome } from './normal-outcome.ts';
-import { createsKey, meetsJob, setsExpiry } from './points.ts';
+import { unservedIn, type Judgement } from './judge.ts';
+import type { NormalOutcome } from './normal-outcome.ts';
+import { callsAfterFault, createsKey, meetsJob, occurrencesOf, setsExpiry } from './points.ts';
+import { isOnlyStamped } from './stamps.ts';
 
 const isKey = ({ setting }: NormalOutcome, { store }: Change): boolean => setting.keyStores.includes(store);
 export const holdsTime = ({ cells }: Change): boolean => Object.values(cells).some(({ isTime }) => isTime);
@@ -48,10 +49,8 @@ const isDue = (stored: readonly Change[], inTurn: Experiment | undefined): boole
 
 /** Whether the request has left what may keep the next one out. A row that it wrote after the fault records its failure. */
 export function mayLockOut(normal: NormalOutcome, inTurn: Experiment | undefined, experiment: Experiment): boolean {
-  const { action, calls } = experiment;
-  const faulted = action && calls.filter((call) => callKey(call) === callKey(action.point))[action.point.nth];
-  if (!faulted || meetsJob(normal, experiment)) return false;
-  const later = action.type === 'kill' ? [] : calls.slice(calls.indexOf(faulted) + 1);
+  if (occurrencesOf(experiment) <= (experiment.action?.point.nth ?? 0) || meetsJob(normal, experiment)) return false;
+  const later = callsAfterFault(experiment);
   const { left, stored } = remainsOf(normal, experiment);
   return left
     .filter((change) => isDue(stored, inTurn) || isKey(normal, change))

@@ -10,7 +10,7 @@ const MOVED = [wallet(1, -7), wallet(2, 7)];
 test.each<[string, RowChange[], boolean, string | null]>([
   ['leaves nothing else', [], false, null],
   ['has debited without a credit', [wallet(1, -7)], false, 'partial-write'],
-  ['has debited, where that row is the state of the transfer', [wallet(1, -7)], true, null],
+  ['has moved the amount, where that row is the state of the transfer', MOVED, true, null],
 ])('a request notes its failure in a shared table, and %s', (_, rows, isUpdated, kind) => {
   const notes = new Notes(['a', 'b', 'c'].map((path) => ({ request: `POST /${path}`, appended: ['db: entries'] })));
   const calls = isUpdated ? [LOG, MOVE, MOVE, call('UPDATE entries')] : [MOVE, MOVE, LOG];

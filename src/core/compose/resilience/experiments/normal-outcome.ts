@@ -2,17 +2,15 @@
 import { destinationFilter } from '../audit/destinations.ts';
 import type { EventOf } from '../recording/events.ts';
 import type { Change, ChangedCell, Experiment, ExperimentCall, Point } from '../recording/experiment-events.ts';
-import { columnOf, differencesOf, STAMP, volatileColumns, type Difference } from './differences.ts';
+import { columnOf, differencesOf, volatileColumns, type Difference } from './differences.ts';
 import { placeOf, placeUsedBy } from './encode.ts';
 import { Interchangeable } from './interchangeable.ts';
+import { Stamps } from './stamps.ts';
 import { replacesRows, transientPlacesOf } from './undone-steps.ts';
 
 export type Setting = Omit<EventOf<'sandbox'>, 'type'> & Pick<EventOf<'background'>, 'shortLived'>;
 /** A write call that every plain repeat has made. */
 export type UsualCall = ExperimentCall & Pick<Point, 'nth'>;
-
-export const isOnlyStamped = ({ op, cells }: Change): boolean =>
-  op === 'update' && Object.values(cells).every(({ masked }) => masked === STAMP);
 
 export const callKey = ({ from, to, port, name }: Pick<Point, 'from' | 'to' | 'port' | 'name'>): string =>
   `${from} ${to} ${port} ${name}`;
@@ -80,8 +78,7 @@ export class NormalOutcome {
   /** The columns that are compared by their outline, where they have one. */
   readonly #outlined: Set<string>;
   readonly #interchangeable: Interchangeable;
-  /** The columns that it fills with a value that varies, such as `deleted_at`, each with its empty value. A time of last use is none. */
-  readonly #stamps: Map<string, number | undefined>;
+  readonly #stamps: Stamps;
   readonly #background: Set<string>;
   readonly #queues: Set<string>;
   readonly #isIgnored: ReturnType<typeof destinationFilter>;
@@ -120,15 +117,8 @@ export class NormalOutcome {
       ...volatileColumns([one, two]),
       ...later.map((cell) => columnOf(cell, cell.column ?? '')),
     ]);
-    const filled = two.flatMap((change) =>
-      Object.entries(change.cells).flatMap(([name, { from, wasNull }]) =>
-        wasNull ? [[columnOf(change, name), from] as const] : [],
-      ),
-    );
-    this.#stamps = new Map(
-      filled.filter(([column]) => this.#volatile.has(column) && !setting.rewritten?.includes(column)),
-    );
-    for (const column of this.#stamps.keys()) this.#volatile.delete(column);
+    this.#stamps = new Stamps(setting, [one, two], this.#volatile, this.calls);
+    for (const column of this.#volatile) if (this.#stamps.has(column)) this.#volatile.delete(column);
     this.effect = this.compared(two);
     const doubled = differencesOf(this.effect, this.compared(inTurn?.changes ?? two));
     const grown = new Set(doubled.filter(({ column }) => column === undefined).map(placeOf));
@@ -180,13 +170,6 @@ export class NormalOutcome {
     return this.#leftOut.has(place) || this.#isIgnored(place, { store, name: table, kind: 'table' });
   }
 
-  /** A timestamp is compared only for being set, so an update from one time to another is no change. */
-  #stamped(change: Change, [name, cell]: [string, ChangedCell]): [string, ChangedCell][] {
-    const empty = this.#stamps.get(columnOf(change, name));
-    if (empty === undefined || cell.to === empty) return [[name, cell]];
-    return (cell.from ?? empty) === empty ? [[name, { ...cell, masked: STAMP }]] : [];
-  }
-
   #generalized(changes: readonly Change[]): Change[] {
     return this.#interchangeable.unnamed(changes).map((change) => {
       if (Object.values(change.cells).every(({ outline }) => outline === undefined)) return change;
@@ -210,7 +193,10 @@ export class NormalOutcome {
           ![this.#volatile, volatile].some((columns) => columns.has(columnOf(change, column))) &&
           !this.#background.has(backgroundKey(change, column)),
       );
-      const left = cells.flatMap((entry) => this.#stamped(change, entry));
+      const left = cells.flatMap(([name, cell]): [string, ChangedCell][] => {
+        const stamped = this.#stamps.compared(columnOf(change, name), cell);
+        return stamped ? [[name, stamped]] : [];
+      });
       return op === 'update' && left.length === 0 ? [] : { ...change, cells: Object.fromEntries(left) };
     });
   }

@@ -1,8 +1,8 @@
 /** How long an experiment waits for further changes, counted from its last response. Pure. */
 import type { Change, Experiment, ExperimentCall } from '../recording/experiment-events.ts';
-import { STAMP, type Difference } from './differences.ts';
+import { isOtherState, STAMP, type Difference } from './differences.ts';
 import { placeOf, tableOf } from './encode.ts';
-import { isOtherState, unservedIn, type Judgement } from './judge.ts';
+import { unservedIn, type Judgement } from './judge.ts';
 import { holdsTime } from './left-locks.ts';
 import { callKey, isWrite, type NormalOutcome } from './normal-outcome.ts';
 import { comparesReads, hasJobs, isFaulted, isInsert, isRace, meetsJob, occurrencesOf } from './points.ts';
@@ -16,6 +16,8 @@ export const SETTLE_MS = 300;
 const SUSPICION_MS = 3_000;
 /** For the retry of a job that has failed without a trace, or has done its work and has not been acknowledged. */
 const RETRY_MS = 10_000;
+/** Most schedulers cannot run a sweep more often than every minute. */
+const SWEEP_MS = 65_000;
 /** A job that a worker has taken returns only when its lock has expired. BullMQ takes up to 90 s. */
 export const ARRIVAL_MS = 100_000;
 /** The longest that jobs without a fault are followed. Some projects never fall quiet. */
@@ -83,6 +85,16 @@ const usesBroker = ({ calls, setting }: NormalOutcome): boolean =>
       job.isJob &&
       !setting.stores.includes(job.to) &&
       calls.some(({ from, to, isJob }) => to === job.to && (from !== job.from || !isJob)),
+  );
+
+/** Whether a service that takes no part in the request does its job. */
+const hasWorker = (normal: NormalOutcome): boolean =>
+  normal.calls.some(
+    (job) =>
+      job.isJob &&
+      isWrite(job) &&
+      !normal.isQueue(job.to) &&
+      normal.calls.every(({ from, isJob }) => from !== job.from || isJob),
   );
 
 /** A job outlives its process only if something was stored, other than a time of last use. */
@@ -190,12 +202,15 @@ export function patienceMs(
     // A repeat must not confirm a loss that its job has yet to repair.
     if (hasQueuedJob(normal, experiment)) return hasWaited ? Math.max(briefMs, JITTER * slowestRecoveryMs) : longMs;
     if (hasWaited) return briefMs;
+    // A sweep may complete or undo what a row in another state records.
+    if (kind === 'partial-write' && differences.some(isOtherState)) return longMs;
     if (hasJobs(normal) && (hasTraces || usesBroker(normal) || (isKill && mayHaveStoredJob(normal, experiment))))
       return longMs;
     // A sweep may queue a job that its request could not.
     const mayRetry =
       meetsJob(normal, experiment) || (hasJobs(normal) && unservedIn(normal, experiment).some(({ isJob }) => isJob));
-    return isKnown ? briefMs : (arrivalMs ?? Math.max(briefMs, mayRetry ? RETRY_MS : SUSPICION_MS));
+    const retryMs = hasWorker(normal) && mayHaveStoredJob(normal, experiment) ? SWEEP_MS : RETRY_MS;
+    return isKnown ? briefMs : (arrivalMs ?? Math.max(briefMs, mayRetry ? retryMs : SUSPICION_MS));
   }
   if (!hasJobs(normal)) return 0;
   if (!experiment.responses.some(({ isAcknowledged }) => isAcknowledged))

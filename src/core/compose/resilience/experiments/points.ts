@@ -108,6 +108,12 @@ export const comparesReads = ({ action }: Pick<ExperimentPlan, 'action'>): boole
 export const occurrencesOf = (experiment: Experiment, calls: readonly ExperimentCall[] = experiment.calls): number =>
   calls.filter((call) => experiment.action && callKey(call) === callKey(experiment.action.point)).length;
 
+/** Empty after a kill, to which no request reacts. */
+export function callsAfterFault({ action, calls }: Experiment): ExperimentCall[] {
+  const faulted = action && calls.filter((call) => callKey(call) === callKey(action.point))[action.point.nth];
+  return faulted && action.type !== 'kill' ? calls.slice(calls.indexOf(faulted) + 1) : [];
+}
+
 /** A single retry hides what a request does when the call keeps failing. Null unless the experiment has made it again. */
 export function repeatedCutOf(normal: NormalOutcome, experiment: Experiment): Action | null {
   const { action, responses } = experiment;

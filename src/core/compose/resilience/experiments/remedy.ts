@@ -1,12 +1,13 @@
 /** Chooses the advice for a wrong outcome. Pure. */
 import type { Experiment } from '../recording/experiment-events.ts';
+import { isOtherState } from './differences.ts';
 import { sharedRowsOf, tableOf } from './encode.ts';
 import type { Experiments } from './experiments.ts';
 import { goesOnWithoutRead } from './failed-reads.ts';
-import { isOtherState, isSurplus, unservedIn } from './judge.ts';
+import { isSurplus, unservedIn } from './judge.ts';
 import { lastingCallIn } from './lasting-calls.ts';
 import { callKey, isWrite, type NormalOutcome } from './normal-outcome.ts';
-import { endsTransaction, isRace } from './points.ts';
+import { endsTransaction, hasJobs, isRace } from './points.ts';
 import type { Cause, WriteWeakness } from './write-row.ts';
 
 type Sighting = Pick<WriteWeakness, keyof Cause | 'requests' | 'differences'>;
@@ -113,6 +114,9 @@ export function remedyOf(experiments: Experiments, experiment: Experiment, sight
   if (lasting && normal.compared(experiment.changes).every(({ store }) => normal.isQueue(store)))
     return lasting === 'created' ? 'pending' : lasting;
   if (kind === 'partial-write' && missesOnlyDoubt(experiments, experiment)) return 'doubt';
+  if (differences.some(isOtherState) && kind === 'partial-write') return 'amount';
+  const skipped = unserved.filter(({ isJob }) => !isJob);
+  if (hasJobs(normal) && skipped.length > 0 && skipped.every(({ to }) => normal.isQueue(to))) return 'outbox';
   const writers = normal.calls.filter(
     (call) => isWrite(call) && !call.isJob && normal.effect.some(({ table }) => table === tableOf(call)),
   );

@@ -2,7 +2,8 @@
 import type { Change, Experiment } from '../recording/experiment-events.ts';
 import { judgeSingle, type Judgement } from './judge.ts';
 import { keyedCallsIn } from './lasting-calls.ts';
-import { isOnlyStamped, type NormalOutcome } from './normal-outcome.ts';
+import type { NormalOutcome } from './normal-outcome.ts';
+import { isOnlyStamped } from './stamps.ts';
 
 /** Such as a count of requests. */
 const isTally = ({ op, cells }: Change): boolean => op === 'update' && Object.values(cells).every(({ by }) => by === 1);

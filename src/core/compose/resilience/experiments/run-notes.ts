@@ -1,10 +1,9 @@
 /** What the experiments have shown beside their verdicts, for the report's notes. Pure. */
 import { edgeText } from '../edge.ts';
 import { requestsOf } from './conditions.ts';
-import { differencesOf } from './differences.ts';
+import { differencesOf, isOtherState } from './differences.ts';
 import type { Experiments } from './experiments.ts';
 import { skipsOptionalStep } from './failed-statements.ts';
-import { isOtherState } from './judge.ts';
 import { RESPONSE_TIMEOUT_MS } from './patience.ts';
 import { isRace } from './points.ts';
 import { amountsMovedAgain } from './second-transitions.ts';

@@ -1,6 +1,7 @@
 /** Columns such as `deleted_at`, whose value varies while its presence is a part of the outcome. */
 import { expect, test } from 'vitest';
 import { at, call, inserted, Notes, updated, type Seen } from './experiments.testing.ts';
+import { renewedByFew, renewedIn } from './stamps.ts';
 
 const WRITES = ['POST /a', 'POST /b'].map((request) => ({ request, appended: [] }));
 const CUT = { write: 0, sent: [0], action: at('cut-before', call('UPDATE invites')) };
@@ -67,4 +68,39 @@ test('an edit must not take a stamp away, also after the references were repeate
   const plan = { write: 0, sent: [1, 0], action: at('hold', call('UPDATE invites')) };
   const kindOf = (row: typeof edit) => notes.experiments.judge(notes.run(plan, { rows: [row] })).kind;
   expect([kindOf(edit), kindOf(used({ role: 'admin' }))]).toEqual(['race', null]);
+});
+
+const secret = () => `$2b$10$abcdefghijklmnop${(ticks += 1)}`;
+const rotated = () => updated('invites', { id: 1, hash: 'old' }, { hash: secret() });
+
+test.each([
+  [['db: invites.hash'], 'lost-work'],
+  [[], null],
+])('a secret stays as it was, and the renewed columns are %j', (renewed, kind) => {
+  const notes = new Notes(WRITES, { renewed }).learn(0, { rows: [member, rotated()] }, { rows: [member, rotated()] });
+  const kinds = [[member], [member, rotated()]].map((rows) => notes.experiments.judge(notes.run(CUT, { rows })).kind);
+  expect(kinds).toEqual([kind, null]);
+});
+
+test('a random value of a new row must be there', () => {
+  const calls = [call('INSERT invites'), call('UPDATE invites')];
+  const seen = (code: string | null, made = calls) => ({ rows: [inserted('invites', { id: 900, code })], calls: made });
+  const notes = new Notes(WRITES).learn(0, seen(secret()), seen(secret()));
+  const kinds = [null, secret()].map(
+    (code) => notes.experiments.judge(notes.run(CUT, seen(code, calls.slice(0, 1)))).kind,
+  );
+  expect(kinds).toEqual(['lost-work', null]);
+});
+
+test('a secret and a future date are renewed, unless reads or most writes do that too', () => {
+  const after = {
+    hash: secret(),
+    until: '2026-02-01 10:00',
+    at: '2026-01-01T10:00:00.000Z',
+    data: '{"token":"abcdefghijklmnopqrs"}',
+  };
+  const renewed = renewedIn([updated('users', { id: 1, hash: '', until: '', at: '', data: '' }, after)], '2026-01-02');
+  expect(renewedByFew([{ renewed }, {}])).toEqual(['db: users.hash', 'db: users.until']);
+  expect(renewedByFew([{ renewed }, { renewedBefore: renewed }])).toEqual([]);
+  expect(renewedByFew([{ renewed }, { renewed }, {}])).toEqual([]);
 });

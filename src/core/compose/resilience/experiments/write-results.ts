@@ -238,8 +238,18 @@ function leftoverIn(normal: NormalOutcome, { changes, calls }: Experiment): stri
   return cut >= 0 && left.length > 0 && left.every(isLate) ? [...scopeOf(left)].toSorted().join(', ') : undefined;
 }
 
+/** A cause gets its full wait only once. */
+const longestWaitMs = (experiments: Experiments, { write, waitedMs }: Experiment, cause: Cause): number =>
+  Math.max(
+    waitedMs,
+    ...experiments
+      .from(write)
+      .filter((one) => one.action && experiments.causesOf(one).some((other) => isSameCause(cause, other, false)))
+      .map((one) => one.waitedMs),
+  );
+
 function weaknessOf(experiments: Experiments, experiment: Recorded, cause: Cause, runMs: number): WriteWeakness {
-  const { write, action, responses, waitedMs, startMs } = experiment;
+  const { write, action, responses, startMs } = experiment;
   const normal = experiments.normalOf(write);
   const { differences: all, logs, shown } = experiments.judge(experiment);
   // Two random ids prove nothing; the missing row to which one refers does.
@@ -263,7 +273,7 @@ function weaknessOf(experiments: Experiments, experiment: Recorded, cause: Cause
     places: listOf(wrong) || 'none',
     ...(shown && { reads: listOf(shown.map(placeOf)) }),
     kept: listOf(logs ?? keptIn(normal, experiment, wrong)) || 'none',
-    time: formatRoundedMs(waitedMs),
+    time: formatRoundedMs(longestWaitMs(experiments, experiment, cause)),
   });
   const failed = experiment.sent.filter((_, index) => !responses[index]?.isAcknowledged);
   const keepsHalf = isRace(experiment) && failed.length === 1 && all.every(isSurplus);

@@ -51,6 +51,8 @@ const cell = z.object({
   /** It holds a timestamp, or a number that could be one. */
   isTime: flag,
   isZero: flag,
+  /** It is null, or an empty text. */
+  isEmpty: flag,
 });
 export type ChangedCell = z.infer<typeof cell>;
 
@@ -197,6 +199,8 @@ export const sandboxFields = {
   logs: z.array(text).exactOptional(),
   /** The columns in which the smoke test has replaced one value with another. */
   rewritten: z.array(text).exactOptional(),
+  /** The columns in which only a few writes, and no read, have replaced a secret or set a future date. */
+  renewed: z.array(text).exactOptional(),
   /** The write calls that are made without any request. Only those that were found later have a `command`. */
   background: z.array(z.object({ ...callName, command: text.nullable().exactOptional() })),
   writes: z.array(

@@ -63,6 +63,11 @@ export const writeRemedies: Record<ResilienceMessage['text'], Text> = {
     'L’autre service prend le nouvel essai pour un nouvel appel. Dérivez la clé d’une valeur validée avant l’appel, comme l’id du panier.',
     'El otro servicio toma el reintento por una llamada nueva. Derive la clave de algo confirmado antes de la llamada, como el id del carrito.',
   ],
+  'resilience.write.fix.amount': [
+    'The state shows the failure, but an amount stays moved. Make both halves of a transfer in one transaction, and give a reservation back in the one that records the failure.',
+    'L’état montre l’échec, mais un montant reste déplacé. Faites les deux moitiés d’un virement dans une seule transaction, et rendez une réservation dans celle qui enregistre l’échec.',
+    'El estado muestra el fallo, pero un importe sigue movido. Haga las dos mitades de una transferencia en una sola transacción, y devuelva una reserva en la que registra el fallo.',
+  ],
   'resilience.write.fix.second-count': [
     'Change the count or the sum only if the INSERT or DELETE has affected a row, in the same transaction.',
     'Ne modifiez le compteur ou la somme que si l’INSERT ou le DELETE a touché une ligne, dans la même transaction.',

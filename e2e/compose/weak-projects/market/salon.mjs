@@ -1,0 +1,36 @@
+// Outcomes that lie in random values and in numeric states. ./README.md lists its defects with their correct twins.
+import { randomBytes } from 'node:crypto';
+import { first, isFixed, sql, transaction } from './database.mjs';
+
+const [OPEN, BOOKED, FAILED] = [0, 1, 2];
+const secret = () => `$x$${randomBytes(24).toString('base64')}`;
+const atomicIfFixed = (work) => (isFixed ? transaction(work) : work(sql));
+
+export const salonRoutes = {
+  'POST /salon/clients': () =>
+    atomicIfFixed(async (run) => {
+      const { id } = await first(run('insert into salon_clients default values returning id'));
+      await run('update salon_clients set secret = $1 where id = $2', secret(), id);
+      return [201];
+    }),
+  'POST /salon/rotate': () =>
+    atomicIfFixed(async (run) => {
+      if ((await run('delete from salon_codes')).rowCount === 0) return [404];
+      await run('update salon_clients set secret = $1', secret());
+      return [200];
+    }),
+  async 'POST /salon/visits'() {
+    const { id } = await first(sql('insert into salon_visits (status) values ($1) returning id', OPEN));
+    const end = (run, to) => run('update salon_visits set status = $1 where id = $2 and status = $3', to, id, OPEN);
+    try {
+      await atomicIfFixed(async (run) => {
+        await run('update salon_clients set credits = credits - 30');
+        await end(run, BOOKED);
+      });
+      return [201];
+    } catch {
+      await end(sql, FAILED);
+      return [503];
+    }
+  },
+};

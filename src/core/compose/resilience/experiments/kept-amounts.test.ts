@@ -1,0 +1,27 @@
+import { describe, expect, test } from 'vitest';
+import { at, call, inserted, Notes, updated } from './experiments.testing.ts';
+
+const wallet = (id: number, by: number) => updated('wallets', { id, balance: 100 }, { balance: 100 + by });
+const [BEGIN, MOVE, END] = [call('INSERT orders'), call('UPDATE wallets'), call('UPDATE orders')];
+const [DEBIT, CREDIT] = [wallet(1, -7), wallet(2, 7)];
+
+describe.each([
+  ['open', 'done', 'failed'],
+  [0, 1, 2],
+])('with the states %s, %s and %s', (open, done, failed) => {
+  test.each([
+    ['keeps its first state and its reservation', [DEBIT], open, [DEBIT], null],
+    ['gives up, and gives the amount back', [DEBIT], failed, [], null],
+    ['gives up, and keeps the amount', [DEBIT], failed, [DEBIT], 'partial-write'],
+    ['has made half of a transfer', [DEBIT, CREDIT], open, [DEBIT], 'partial-write'],
+    ['has made all of a transfer', [DEBIT, CREDIT], open, [DEBIT, CREDIT], null],
+  ])('a failed request that %s', (_, usual, status, kept, kind) => {
+    const notes = new Notes([{ request: 'POST /', appended: [] }]);
+    notes.learn(0, { rows: [...usual, inserted('orders', { id: 1, status: done })], calls: [BEGIN, MOVE, END] });
+    const calls = [BEGIN, MOVE, { ...END, isUnserved: true as const }, ...(status === failed ? [END] : [])];
+    const seen = { rows: [...kept, inserted('orders', { id: 1, status })], calls, statuses: [500] };
+    expect(notes.experiments.judge(notes.run({ write: 0, sent: [0], action: at('cut-before', END) }, seen)).kind).toBe(
+      kind,
+    );
+  });
+});

@@ -1,0 +1,34 @@
+/** A row in another state records a failure. That does not excuse money or stock which nothing accounts for. Pure. */
+import type { Change, Experiment } from '../recording/experiment-events.ts';
+import { columnOf, isOtherState, type Difference } from './differences.ts';
+import { placeOf, placeUsedBy } from './encode.ts';
+import { isWrite } from './normal-outcome.ts';
+import { callsAfterFault } from './points.ts';
+
+/**
+ * Whether the failed request has `kept` one half of a transfer, or has given up after its fault and left a number lowered.
+ * An order that stays in its first state may hold a reservation.
+ */
+export function keepsAmount(
+  experiment: Experiment,
+  kept: readonly Change[],
+  differences: readonly Difference[],
+): boolean {
+  const records = differences.filter(isOtherState).map(placeOf);
+  const hasGivenUp = callsAfterFault(experiment).some(
+    (call) => isWrite(call) && !call.isUnserved && !call.isJob && records.includes(placeUsedBy(call)),
+  );
+  const lacks = (column: string, by: number): boolean =>
+    differences.some(
+      (one) =>
+        one.op === 'update' &&
+        one.type === 'missing' &&
+        columnOf(one, one.column) === column &&
+        one.expected?.by === by,
+    );
+  return kept
+    .filter((row) => !records.includes(placeOf(row)))
+    .some((row) =>
+      Object.entries(row.cells).some(([name, { by = 0 }]) => (hasGivenUp && by < 0) || lacks(columnOf(row, name), -by)),
+    );
+}
