@@ -29,7 +29,7 @@ const SQL_INTROSPECTION = /^SELECT\b.*(?:@@|\bpg_catalog\b|\bpg_type\b|\b(?:vers
 /** The function form of SET. */
 const SQL_SETTING = /^SELECT\s+(?:set_config|current_setting)\(/i;
 /** A SELECT from a table, or without parentheses. Any other one may call a function that writes. */
-const SQL_READ = /^[\s(]*(?:SELECT|WITH)\b(?:[^(]*$|.*\bFROM\s+[^\s(]+(?:\s|\)|$))/is;
+const SQL_READ = /^[\s(]*(?:SELECT|WITH)\b(?:[^(]*$|.*\bFROM\s+[^\s(]+(?:\s(?!\()|\)|$))/is;
 /** An ORM's select list may be truncated before its FROM. One that begins with a function call may write. */
 const LONG_SELECT_LIST = /^[\s(]*SELECT\s+(?![\w."]+\s*\()\S.{3000}/is;
 const BEGIN = /^(?:BEGIN|START|MULTI)\b/;

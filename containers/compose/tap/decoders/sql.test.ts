@@ -54,6 +54,8 @@ test.each([
   ['DELETE orders', 'WITH x AS (SELECT max(id) FROM items) DELETE FROM orders'],
   ['INSERT log', 'with a(n) as (select 1), b as (delete from items returning *) insert into log select * from b'],
   ['SELECT items', 'WITH RECURSIVE x AS (SELECT id FROM items) SELECT * FROM x'],
+  ['SELECT orders', 'WITH i AS (SELECT id FROM items), o AS (INSERT INTO orders TABLE i RETURNING id) SELECT * FROM o'],
+  ['UPDATE my-shop.order-items', 'UPDATE "my-shop"."order-items" SET n = n-1'],
   ['WITH items', 'WITH x AS (SELECT id FROM items WHERE'],
   ['SELECT bücher', 'SELECT * FROM bücher'],
   ['SELECT 注文', 'SELECT * FROM "注文"'],

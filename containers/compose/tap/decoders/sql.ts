@@ -9,8 +9,8 @@ export const QUERY_BYTES_MAX = 4_000;
 const OTHER_FROM = /\b(?:(?:EXTRACT|TRIM|SUBSTRING|OVERLAY)\s*\([^()]*?|DISTINCT\s+)FROM\b/gi;
 const VERB = /^\s*(\w+)/;
 const TABLE =
-  /\b(?:FROM|INTO|UPDATE|TABLE)\s+(?:ONLY\s+|IF\s+(?:NOT\s+)?EXISTS\s+)?((?:["`]?[\p{L}\p{M}\w]+["`]?\.)*["`]?[\p{L}\p{M}\w]+)/iu;
-const NAME = String.raw`[\p{L}\p{M}\w]+(?:\.[\p{L}\p{M}\w]+)*(?![\p{L}\p{M}\w.]|\s*\()`;
+  /\b(?:FROM|INTO|UPDATE|TABLE)\s+(?:ONLY\s+|IF\s+(?:NOT\s+)?EXISTS\s+)?((?:["`]?[\p{L}\p{M}\w-]+["`]?\.)*["`]?[\p{L}\p{M}\w-]+)/iu;
+const NAME = String.raw`[\p{L}\p{M}\w-]+(?:\.[\p{L}\p{M}\w-]+)*(?![\p{L}\p{M}\w.-]|\s*\()`;
 /** A table, or a list of them, each with an optional alias. It takes a text without quotes. */
 const SOURCES = new RegExp(
   String.raw`\b(?:FROM|JOIN|USING)[\s(]+(?:ONLY\s+)?(?!SELECT\b|LATERAL\b|VALUES\b)(${NAME}(?:(?:\s+(?:AS\s+)?\w+)?\s*,\s*${NAME})*)`,
@@ -19,6 +19,7 @@ const SOURCES = new RegExp(
 /** Parentheses, and the verbs that can follow common table expressions. */
 const STATEMENT_TOKENS = /[()]|\b(?:SELECT|INSERT|UPDATE|DELETE|MERGE)\b/gi;
 const CTE_NAMES = /([\p{L}\p{M}\w]+)["`]?\s*(?:\([^()]*\)\s*|\s)AS\s*(?:(?:NOT\s+)?MATERIALIZED\s*)?\(/giu;
+const WRITING_CTE = /\(\s*(?:INSERT|UPDATE|DELETE)\s/i;
 const UTF8 = new TextDecoder();
 /**
  * Statements whose text may be shown. Others, such as SET and LISTEN, may contain unquoted values that cannot be
@@ -101,7 +102,7 @@ function nameOf(redacted: string): string {
   // If the main statement uses a common table expression (CTE), name the query after the underlying table. That says
   // more than the CTE's name.
   const isCte = [...text.slice(0, mainAt).matchAll(CTE_NAMES)].some(([, name]) => name === mainTable);
-  const table = isCte ? tableOf(text) : mainTable;
+  const table = isCte ? tableOf(text.slice(Math.max(0, text.search(WRITING_CTE)))) : mainTable;
   return table === undefined ? verbOf(main) : `${verbOf(main)} ${table}`;
 }
 

@@ -10,5 +10,5 @@ export async function send(method, path, body = {}, more = {}) {
   const response = await fetch(`http://${address}${path}`, { method, headers, ...content });
   if (!response.ok) throw new Error(`${method} ${path}: ${response.status}`);
   cookie = response.headers.get('set-cookie') ?? cookie;
-  return response.status === 204 || response.headers.get('content-type') === 'text/html' ? null : response.json();
+  return response.status === 204 || response.headers.get('content-type')?.startsWith('text/') ? null : response.json();
 }

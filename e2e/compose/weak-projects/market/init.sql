@@ -166,3 +166,9 @@ create table salon_clients (id serial primary key, secret text, credits int defa
 create table salon_codes (id serial primary key);
 insert into salon_codes default values;
 create table salon_visits (id serial primary key, status int);
+create table salon_cards (id serial primary key, stamps int default 0);
+insert into salon_cards default values;
+create sequence salon_stamps;
+create table salon_chairs (id serial primary key, guest text);
+insert into salon_chairs default values;
+create table salon_messages (id serial primary key);

@@ -29,7 +29,7 @@ export type Start = {
 const CART_STEPS_MAX = 4;
 
 const rowsOf = (normal: NormalOutcome): NormalOutcome['effect'] =>
-  normal.effect.filter(({ store }) => !normal.isQueue(store));
+  normal.effect.filter((row) => !normal.isInQueue(row));
 
 /** The numbers that the write lowers, each with how many more times it can do so before the number is negative. */
 export function stocksOf(
@@ -46,10 +46,15 @@ export function stocksOf(
     .filter(({ count }) => count >= 1 && count <= countMax);
 }
 
+/** As in `attendees.3`. */
+const LIST_ITEM = /\.\d+(?:\.|$)/;
+
 export const mayUseUp = (context: Context, write: number): boolean =>
   stocksOf(context, write, Infinity).length > 0 ||
   rowsOf(context.experiments.normalOf(write)).some(
-    ({ op, cells }) => op === 'insert' || Object.values(cells).some(({ by = 0 }) => by > 0),
+    ({ op, cells }) =>
+      op === 'insert' ||
+      Object.entries(cells).some(([name, { by = 0, wasNull }]) => by > 0 || (wasNull && LIST_ITEM.test(name))),
   );
 
 /** A template has placeholders for the ids of other records, which are no limits. */

@@ -3,9 +3,10 @@
  * headers and bodies, so it must stay in memory.
  */
 import { setTimeout as delay } from 'node:timers/promises';
+import { isStateName } from '#protocol/row-state.ts';
 import type { RowChange } from '#protocol/store-changes.ts';
 import { columnOf } from '#core/compose/resilience/experiments/differences.ts';
-import { isEnum, placeOf } from '#core/compose/resilience/experiments/encode.ts';
+import { isEnum, placeOf, WORD } from '#core/compose/resilience/experiments/encode.ts';
 import type { TimedCall } from '#core/compose/resilience/experiments/late-jobs.ts';
 import { renewedIn } from '#core/compose/resilience/experiments/stamps.ts';
 import type { HttpResponse } from '#core/compose/resilience/recording/response-classifier.ts';
@@ -24,6 +25,8 @@ export type Step = {
   captured: Captured | null;
   appended: string[];
   changed: string[];
+  /** The tables from which it has only removed rows. */
+  removed?: string[];
   /** Set if only jobs have written meanwhile. */
   isIdle?: boolean;
   records?: StoredRecords;
@@ -76,7 +79,9 @@ export const transitionsIn = (changes: RowChange[]): string[] =>
       const from = before?.[name];
       if (isEnum(name, to)) return to === from ? [] : `${table}.${name} ${to}`;
       if (typeof from === 'number' && typeof to === 'number') return to < from ? `${table}.${name} lowered` : [];
-      return to !== from && to !== null && STATE.test(String(to)) ? `${table}.${name} ${to}` : [];
+      return to !== from && to !== null && (isStateName(name) ? WORD : STATE).test(String(to))
+        ? `${table}.${name} ${to}`
+        : [];
     }),
   );
 
@@ -212,6 +217,7 @@ export class Journey {
     [step.changed, step.appended] = [placesIn(changes), appendedIn(changes)];
     [step.keptColumns, step.transitions] = [keptColumnsIn(changes), transitionsIn(changes)];
     step.rewritten = [...new Set([...(step.rewritten ?? []), ...rewrittenIn(changes)])];
+    step.removed = step.changed.filter((place) => changes.every((row) => row.after === null || placeOf(row) !== place));
     step.renewed = renewedIn(changes, tomorrow());
     step.isIdle = this.#writtenMs < (step.sentMs ?? 0);
     this.#state = await this.#stores.save();

@@ -3,7 +3,7 @@ import { compareResponse } from '#core/compose/resilience/recording/response-cla
 import { englishText } from '#core/compose/resilience/texts/texts.ts';
 import type { Captured } from '#core/compose/workload/learned-requests.ts';
 import type { Step } from './journey.ts';
-import { possibleQueriesIn, writesOf } from './learned-writes.ts';
+import { possibleQueriesIn, refusedIn, writesOf } from './learned-writes.ts';
 
 function step(line: string, changed: string[] = [], appended: string[] = [], body = '{"text":"a"}'): Step {
   const [method = '', target = ''] = line.split(' ');
@@ -127,4 +127,14 @@ test('a poll beside a job may be a query, and the repeat of a write may not', ()
   const polls = [step('POST /status'), { ...step('POST /status', ['reports']), isIdle: true }];
   const others = [step('POST /hook', ['events']), step('POST /hook'), step('PUT /note')];
   expect(possibleQueriesIn([...others, ...polls])).toEqual(polls);
+});
+
+test('a write that ends at the login has a row if it has changed something, and is named otherwise', () => {
+  const steps = [step('POST /leave', ['users']), step('POST /orders')];
+  for (const { captured } of steps) Object.assign(captured ?? {}, { status: 302, location: '/login' });
+  expect([rowsOf(steps), refusedIn(steps)]).toEqual([['POST web:80/leave'], ['POST web:80/orders']]);
+});
+
+test('an update does not stand for a removal', () => {
+  expect(rowsOf([[], ['lines']].map((removed) => ({ ...step('PUT /cart', ['lines']), removed })))).toHaveLength(2);
 });

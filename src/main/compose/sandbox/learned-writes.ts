@@ -87,10 +87,21 @@ type Steps = Pick<Journey, 'steps' | 'reads'>;
 
 const exchangesIn = ({ steps, reads }: Steps): Captured[] =>
   [...steps, ...reads.values()].flatMap(({ captured }) => captured ?? []);
+/** A chat streams its response, and a deleted account ends at the login. So does a request without a session, which works later. */
+function endsUnusually(captured: Captured, all: readonly Captured[]): boolean {
+  const { status, contentType } = captured;
+  if (isReadRequest(captured) || status >= 400) return false;
+  const hasWorked = (one: Captured): boolean => one.target === captured.target && kindOf(one) === 'write';
+  return status < 300
+    ? contentType.startsWith('text/event-stream')
+    : kindOf(captured) === 'unsuccessful' && !all.some(hasWorked);
+}
+
 const isWrite = ({ captured, changed }: Step, all: readonly Captured[]): boolean =>
   captured !== null &&
   (kindOf(captured) === 'write' ||
-    (changed.length > 0 && (isCredentialWrite(captured) || storesPassword(captured, all))));
+    (changed.length > 0 &&
+      (isCredentialWrite(captured) || storesPassword(captured, all) || endsUnusually(captured, all))));
 /** A label shows an id below 100 if a format follows it. A row's name must be the same in the next run, which has other ids. */
 export const withoutShortIds = (label: string): string => label.replace(/\/\d+\.[a-z]+(?=$|[? ])/, '/*');
 const addressIn = (captured: Captured | null): string | null => captured && addressOf({ kind: 'write', captured });
@@ -100,14 +111,17 @@ const wordsOf = ({ captured }: Step): string =>
   String(captured && pathOf(captured).match(/(?<=\/)[a-z][a-zA-Z_-]*(?=\/|$)/g));
 
 /**
- * One form may create a page and edit it. The two differ in whether they add a row to its table. One route may pay an order
+ * One form may create a page and edit it. The two differ in whether they add a row to its table, or remove one. One route may pay an order
  * and cancel it, which differ in their transitions.
  */
 const standsFor = (first: Step, other: Step): boolean =>
   wordsOf(first) === wordsOf(other) &&
   (other.transitions ?? []).every((one) => first.transitions?.includes(one)) &&
   other.changed.every(
-    (place) => first.changed.includes(place) && first.appended.includes(place) === other.appended.includes(place),
+    (place) =>
+      first.changed.includes(place) &&
+      first.appended.includes(place) === other.appended.includes(place) &&
+      first.removed?.includes(place) === other.removed?.includes(place),
   );
 
 /** `shown` is null for a step that an earlier one with the same label stands for. */
@@ -138,9 +152,10 @@ export function seenIn(journey: Journey): SeenWrite[] {
 /** The kinds of write that have only ever failed, and so have no normal outcome. */
 export function refusedIn(steps: readonly Step[]): string[] {
   const sent = steps.flatMap(({ captured }) => (captured && !isReadRequest(captured) ? captured : []));
+  const tested = new Set(steps.flatMap((step) => (isWrite(step, sent) ? step.captured : [])));
   const labelOf = (one: Captured): string => plainLabelOf(addressedOf(withoutShortIds(addressIn(one) ?? ''), one));
   return [...Map.groupBy(sent.filter(addressIn), labelOf)].flatMap(([label, same]) =>
-    same.every((one) => kindOf(one) === 'unsuccessful') ? label : [],
+    same.every((one) => kindOf(one) === 'unsuccessful' && !tested.has(one)) ? label : [],
   );
 }
 

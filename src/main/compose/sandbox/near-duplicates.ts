@@ -1,6 +1,7 @@
 /** A key or a constraint that stops an equal request also hides the write's other races. These requests differ just enough to pass it. */
 import { randomInt } from 'node:crypto';
 import { differencesOf } from '#core/compose/resilience/experiments/differences.ts';
+import type { NormalOutcome } from '#core/compose/resilience/experiments/normal-outcome.ts';
 import type { Experiment } from '#core/compose/resilience/recording/experiment-events.ts';
 import { identityFieldsOf, withOtherIdentity } from '#core/compose/workload/delivery-identity.ts';
 import { otherNumbers } from '#core/compose/workload/other-numbers.ts';
@@ -25,9 +26,12 @@ export function otherIdentitiesOf({ bench: { writes } }: Context, write: number)
   }));
 }
 
-/** Whether the second of two equal requests `inTurn` has left out a row that the first has added. */
+const onlyUpdates = ({ effect }: NormalOutcome): boolean => effect.every(({ op }) => op === 'update');
+
+/** Whether the second of two equal requests `inTurn` has left out a row that the first has added, or was refused a row that the first has claimed. */
 export function stopsDuplicate({ experiments }: Context, inTurn: Experiment): boolean {
   const normal = experiments.normalOf(inTurn.write);
+  if (inTurn.responses[1]?.isAcknowledged === false && onlyUpdates(normal)) return true;
   const more = differencesOf(normal.effect, normal.compared(inTurn.changes)).filter(({ type }) => type === 'extra');
   return normal.effect.some(
     ({ op, store, table }) =>
@@ -55,7 +59,9 @@ export async function* nearDuplicatesOf(context: Context, write: number): AsyncG
   for (const captured of otherNumbers(noted.captured).slice(0, VARIANTS_MAX))
     yield derive(context, write, requestOf(captured), state, traits);
   const texts = textsOf(template);
-  for (const text of texts.length > 1 ? texts.slice(0, VARIANTS_MAX) : []) {
+  // A write that adds a row has already been raced with all of its texts changed.
+  const isNew = texts.length > 1 || onlyUpdates(context.experiments.normalOf(write));
+  for (const text of isNew ? texts.slice(0, VARIANTS_MAX) : []) {
     const prepared = await writes.prepare(freshCopyOf(history, [template], () => [text]));
     if (prepared) yield derive(context, write, prepared.request, state, traits);
   }

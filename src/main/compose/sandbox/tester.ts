@@ -1,10 +1,10 @@
 /** Runs experiments with the right patience, records them, and confirms what is wrong. */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { ServiceEdge } from '#core/compose/resilience/edge.ts';
-import { mayBeBookkeeping } from '#core/compose/resilience/experiments/bookkeeping.ts';
 import { planKey, type Experiments, type Recorded } from '#core/compose/resilience/experiments/experiments.ts';
 import { mayDifferByChance } from '#core/compose/resilience/experiments/judge.ts';
 import { isWrite, type NormalOutcome } from '#core/compose/resilience/experiments/normal-outcome.ts';
+import { succeedsOtherwise } from '#core/compose/resilience/experiments/other-successes.ts';
 import {
   areComplete,
   backoffMs,
@@ -29,10 +29,10 @@ import type { Bench } from './bench.ts';
 import { runExperiment } from './lab.ts';
 import { endLeftTransaction } from './left-transactions.ts';
 import { withLogins } from './logins.ts';
+import { readInPlaceOf } from './read-in-place.ts';
 import { worksAgain, type Repeat } from './recovery.ts';
 import { FormFailures } from './form-failures.ts';
 import { StoppedWorkers } from './stopped-workers.ts';
-import { derive } from './variants.ts';
 
 /** Times with a resolution of a second must differ between two repeats, to be recognized. */
 const REPEAT_GAP_MS = 1_100;
@@ -196,6 +196,11 @@ export class Tester {
       await this.settle();
       attempt = await this.attempt(plan, patience, waitsMs);
     }
+    if (
+      succeedsOtherwise(experiments.normalOf(plan.sent.at(-1) ?? plan.write), attempt) &&
+      (await bench.writes.acceptLast())
+    )
+      attempt = await this.attempt(plan, patience, waitsMs);
     // A token that expires during the run must not be taken for a refusal.
     const refused = plan.sent.filter((_, index) => !isInterruption(plan) && attempt.responses[index]?.status === 401);
     if (await this.wasLoggedOut(refused)) attempt = await this.attempt(plan, patience, waitsMs);
@@ -235,22 +240,8 @@ export class Tester {
   }
 
   async #referToRead(suspect: Experiment): Promise<void> {
-    const { experiments, bench } = this.#context;
-    const { write } = suspect;
-    if (experiments.judge(suspect).kind !== 'partial-write' || experiments.readInPlaceOf(write)) return;
-    const normal = experiments.normalOf(write);
-    if (!mayBeBookkeeping(normal, suspect)) return;
-    // A POST that does the bookkeeping is no query.
-    const inert = bench.writes.learned.flatMap(({ changed, original }, one) =>
-      one > write && original && changed.length === 0 ? original.request : [],
-    );
-    // A public page uses no session.
-    for (const request of [...bench.writes.ownReadsOf(write), ...inert.slice(0, 1)]) {
-      const read = derive(this.#context, write, request, bench.writes.stateOf(write), { isRead: true });
-      // A read starts none of the write's jobs, so those are not awaited.
-      const { changes } = await this.#perform({ write: read, sent: [read] }, () => SETTLE_MS, 0);
-      if (normal.compared(changes).length > 0) return;
-    }
+    // A read starts none of the write's jobs, so those are not awaited.
+    await readInPlaceOf(this.#context, suspect, (plan) => this.#perform(plan, () => SETTLE_MS, 0));
   }
 
   /** Another run of a race's references shows what differs in them by chance, such as a time or a cache that has expired. */

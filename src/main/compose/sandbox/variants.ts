@@ -129,7 +129,13 @@ export async function withOtherTexts(context: Context, write: number): Promise<n
   const { writes } = context.bench;
   const { template } = writes.learned[write] ?? {};
   if (!template || textsOf(template).length === 0 || writes.freshCopyOf(write)) return null;
-  const prepared = await writes.prepare(freshCopyOf(template.history, [template], textsOf));
+  // An ORM writes only what differs, so a text that a form sends unchanged would rightly keep the other request's value.
+  const updates = context.experiments.normalOf(write).effect.filter(({ op }) => op === 'update');
+  const columns = updates.flatMap(({ cells }) => Object.keys(cells).map(lettersOf));
+  const edited = textsOf(template).filter(({ name }) => columns.includes(lettersOf(/(\w*)\]?$/.exec(name)?.[1] ?? '')));
+  const prepared = await writes.prepare(
+    freshCopyOf(template.history, [template], edited.length > 0 ? () => edited : textsOf),
+  );
   return prepared && derive(context, write, prepared.request, writes.stateOf(write), { setup: 'texts' });
 }
 

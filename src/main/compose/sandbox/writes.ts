@@ -2,10 +2,15 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { HOST, type ServiceEdge } from '#core/compose/resilience/edge.ts';
 import { RESPONSE_TIMEOUT_MS } from '#core/compose/resilience/experiments/patience.ts';
+import { isInterruption } from '#core/compose/resilience/experiments/points.ts';
 import type { Read } from '#core/compose/resilience/experiments/stale-reads.ts';
 import type { Experiment, ExperimentPlan } from '#core/compose/resilience/recording/experiment-events.ts';
 import { markOf } from '#core/compose/resilience/recording/reading.ts';
-import { compareResponse, type HttpResponse } from '#core/compose/resilience/recording/response-classifier.ts';
+import {
+  areAlike,
+  compareResponse,
+  type HttpResponse,
+} from '#core/compose/resilience/recording/response-classifier.ts';
 import { flashMessageOf, pageMessageOf } from '#core/compose/workload/flash-message.ts';
 import type { Captured } from '#core/compose/workload/learned-requests.ts';
 import { followRedirects, pageOf } from '#core/compose/workload/redirect-page.ts';
@@ -59,6 +64,10 @@ export class Writes {
   readonly #entries: Entry[];
   /** Files and memory outlast a run, so a retest must not use the same marks. */
   readonly #prefix = `zq${Date.now().toString(36).slice(-4)}`;
+  /** By learned write, the responses that a second request has got when it took effect. */
+  readonly #otherSuccesses = new Map<number, HttpResponse[]>();
+  /** After a fault, such a response may mean a failure. */
+  #isInterrupted = false;
   #serial = 0;
   /** The requests of the present experiment, where they differ from the original ones. */
   #prepared = new Map<number, ProjectRequest | undefined>();
@@ -149,7 +158,9 @@ export class Writes {
   }
 
   /** Prepares the fresh copies of an experiment. Returns how long their steps need to settle, or null if there are none. */
-  async begin({ write, sent }: ExperimentPlan): Promise<number | null> {
+  async begin(plan: ExperimentPlan): Promise<number | null> {
+    const { write, sent } = plan;
+    this.#isInterrupted = isInterruption(plan);
     [this.#prepared, this.#sent, this.#start] = [new Map(), [], write];
     let [first, settleMs]: [Prepared | null, number | null] = [null, null];
     for (const one of new Set([write, ...sent])) {
@@ -198,15 +209,27 @@ export class Writes {
     this.#responses.set(write, pending);
     const response = await pending;
     if (!response) return { response: { status: null, isAcknowledged: false }, headers: {} };
-    const { successes = [], alsoNormal = [] } = this.#entries[write] ?? {};
+    const { parent = write, successes = [], alsoNormal = [] } = this.#entries[write] ?? {};
     const [original = response] = successes;
     const hasText = (this.#options.expected ?? []).every((text) => !holds(original, text) || holds(response, text));
     const result = compareResponse(response, [...successes, ...alsoNormal]);
-    const isAcknowledged = hasText && result !== 'failed';
-    if (isAcknowledged && successes.length < SUCCESSES_MAX) successes.push(response);
+    const others = this.#isInterrupted ? [] : (this.#otherSuccesses.get(parent) ?? []);
+    const isAcknowledged = hasText && (result !== 'failed' || others.some((one) => areAlike(response, one)));
+    if (hasText && result !== 'failed' && successes.length < SUCCESSES_MAX) successes.push(response);
     if (isAcknowledged) Object.assign(exchange, { request: await chosen, response });
     const { status, headers } = response;
     return { response: { status, isAcknowledged, ...(result === 'unusual' && { isUnusual: true }) }, headers };
+  }
+
+  /** From now on, a response like the last one is a success. False if it states an error, or already is one. */
+  async acceptLast(): Promise<boolean> {
+    const write = this.#sent.at(-1)?.write ?? 0;
+    const [response, parent] = [await this.#responses.get(write), this.#entries[write]?.parent ?? write];
+    const known = this.#otherSuccesses.get(parent) ?? [];
+    if (!response || compareResponse(response, []) === 'failed' || known.some((one) => areAlike(response, one)))
+      return false;
+    this.#otherSuccesses.set(parent, [...known, response]);
+    return true;
   }
 
   /** For each write of the last experiment, the message on its page, or on that to which it has redirected. */

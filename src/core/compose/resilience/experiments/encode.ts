@@ -121,7 +121,9 @@ export class Values {
       // An account may hold its own token.
       const isAccount = Object.keys(whole).some((name) => /passw/i.test(name));
       const isSession = op === 'insert' && !isAccount && Object.values(whole).some(isIssued);
-      return { store, table, op, key: id, cells, ...(isSession && { isSession }) };
+      // The fields of a Redis hash share one column, which one time among them must not make volatile.
+      const time = op === 'update' && String(key) === 'key,field' && cells['value']?.isTime && cells['value'];
+      return { store, table, op, key: id, cells: time ? { time } : cells, ...(isSession && { isSession }) };
     });
   }
 

@@ -303,7 +303,7 @@ export class Experiments {
     const trigger = named ?? TRIGGERS.find((type) => type === experiment.action?.type);
     const kind = trigger === 'delay' || trigger === 'lag' ? 'race' : wrong;
     const normal = this.normalOf(experiment.write);
-    const nameOf = (one: Difference): string => (normal.isQueue(one.store) ? one.store : placeOf(one));
+    const nameOf = (one: Difference): string => (normal.isInQueue(one) ? one.store : placeOf(one));
     const compared = new Set(normal.effect.map(placeOf));
     const { shared = [], own = [] } = Object.groupBy(differences, (one) =>
       one.op === 'insert' && compared.size > 1 && isShared(this.setting, nameOf(one)) ? 'shared' : 'own',

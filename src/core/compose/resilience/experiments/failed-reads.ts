@@ -130,7 +130,7 @@ export function judgeFailedRead(normal: NormalOutcome, experiment: Experiment): 
   // The row of a job that has failed says so, and its progress of zero is no fallback.
   const failed = meetsJob(normal, experiment) ? usual.differences.filter(isOtherState).map(placeOf) : [];
   const isDamage = (one: Difference): boolean => {
-    if (normal.isQueue(one.store) || isJobRow(normal, one) || isOtherState(one) || failed.includes(placeOf(one)))
+    if (normal.isInQueue(one) || isJobRow(normal, one) || isOtherState(one) || failed.includes(placeOf(one)))
       return false;
     if (one.type === 'extra') return one.op === 'delete' || one.table === tableOf(action.point);
     if (one.type !== 'value' || one.column === undefined) return false;

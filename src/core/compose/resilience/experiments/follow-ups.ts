@@ -8,7 +8,7 @@ import { hasJobs, holdsOf, meetsJob, uses } from './points.ts';
 
 /** Where the write's job waits for `later`. Empty unless that changes or deletes a row in a table that the write changes. */
 export function followUpHoldsOf(normal: NormalOutcome, later: NormalOutcome): Action[] {
-  const changed = new Set(normal.effect.flatMap((change) => (normal.isQueue(change.store) ? [] : placeOf(change))));
+  const changed = new Set(normal.effect.flatMap((change) => (normal.isInQueue(change) ? [] : placeOf(change))));
   if (!later.effect.some((change) => change.op !== 'insert' && changed.has(placeOf(change)))) return [];
   return holdsOf(normal, later)
     .filter((action) => meetsJob(normal, { action }))
@@ -69,8 +69,7 @@ export function judgeFollowUp(
     !differsFrom(normal.effect, one);
   const judged = split(
     responses.every(({ isAcknowledged }) => isAcknowledged) ? differencesOf(expected, compared(changes)) : [],
-    (one) =>
-      isUndone(one) && (wasRight(one) || isOutdated(one)) && !normal.isQueue(one.store) && !isJobRow(normal, one),
+    (one) => isUndone(one) && (wasRight(one) || isOutdated(one)) && !normal.isInQueue(one) && !isJobRow(normal, one),
   );
   return { kind: judged.differences.length > 0 ? 'race' : null, ...judged };
 }

@@ -91,9 +91,13 @@ export const scopeOf = (changes: readonly Change[]): Set<string> =>
       change.op === 'update' ? Object.keys(change.cells).map((column) => columnOf(change, column)) : placeOf(change),
     ),
   );
-const isIn = (scope: ReadonlySet<string>, difference: Difference): boolean =>
-  difference.op === 'call' ||
-  scope.has(difference.op === 'update' ? columnOf(difference, difference.column) : placeOf(difference));
+
+/** A list's item belongs to the scope if the one before it does, as `likes.1` does after `likes.0`. */
+function isIn(scope: ReadonlySet<string>, difference: Difference): boolean {
+  if (difference.op !== 'update') return difference.op === 'call' || scope.has(placeOf(difference));
+  const previous = difference.column.replace(/(?<=\.)\d+(?=(?:\.\D[^.]*)*$)/, (index) => String(Number(index) - 1));
+  return [difference.column, previous].some((column) => scope.has(columnOf(difference, column)));
+}
 
 export const isSurplus = (difference: Difference): boolean =>
   difference.column === undefined
@@ -146,7 +150,7 @@ export function judgeSingle(normal: NormalOutcome, experiment: Experiment): Judg
     if (experiment.sent.length > 1 && isLoggedDelivery(normal, difference)) return false;
     // If every usual call was served, a queue's entries and the write's own new rows differ only by counting attempts.
     const isShort = unserved.some(({ to }) => to === difference.store);
-    if (normal.isQueue(difference.store)) return isShort && difference.type === 'missing';
+    if (normal.isInQueue(difference)) return isShort && difference.type === 'missing';
     if (isBypassed(normal, unserved, difference)) return false;
     if (isJobRow(normal, difference))
       return difference.type === 'missing' && unserved.some(({ command }) => command === `INSERT ${difference.table}`);
@@ -172,7 +176,7 @@ export function judgeSingle(normal: NormalOutcome, experiment: Experiment): Judg
   const sessions = new Set(expected.changes.filter(({ isSession }) => isSession).map(placeOf));
   const kept = seen.changes.filter(
     (change) =>
-      !normal.isQueue(change.store) &&
+      !normal.isInQueue(change) &&
       !sessions.has(placeOf(change)) &&
       [...scopeOf([change])].some((name) => scope.has(name)),
   );
@@ -208,7 +212,7 @@ export function judgeLate(normal: NormalOutcome, { changes }: Experiment): Judge
     differencesOf([], normal.compared(changes)),
     (difference) =>
       isIn(scope, difference) &&
-      !normal.isQueue(difference.store) &&
+      !normal.isInQueue(difference) &&
       !isJobRow(normal, difference) &&
       !isRenewal(difference) &&
       !isLoggedDelivery(normal, difference),
@@ -274,8 +278,7 @@ export function judgeRace(
           !isTimer(difference) &&
           !(deleteOneRecord && isRepeatedDeletion(difference)) &&
           !normals.some(
-            (normal) =>
-              normal.isQueue(difference.store) || isJobRow(normal, difference) || isMerged(normal, difference),
+            (normal) => normal.isInQueue(difference) || isJobRow(normal, difference) || isMerged(normal, difference),
           ),
       ),
     }))

@@ -55,6 +55,16 @@ const backgroundTablesIn = ({ background }: Setting, calls: readonly ExperimentC
     return table === undefined || isOwn ? [] : placeOf({ store: to, table });
   });
 
+/** A stock or a count in the Redis of a queue. The queue's own numbers only rise, in its scripts or in its workers. */
+function isOwnNumber({ store, cells }: Change, calls: readonly ExperimentCall[]): boolean {
+  const writes = calls.filter((call) => call.to === store && isWrite(call));
+  const isPlain = writes.every(({ isJob, command }) => !isJob && !/^EVAL|PUSH$/.test(command ?? ''));
+  return (
+    writes.some(({ isJob }) => !isJob) &&
+    Object.values(cells).some(({ by = 0, isTime }) => !isTime && (by < 0 || (by > 0 && isPlain)))
+  );
+}
+
 export class NormalOutcome {
   readonly setting: Setting;
   /** The changes that are compared. */
@@ -81,6 +91,7 @@ export class NormalOutcome {
   readonly #stamps: Stamps;
   readonly #background: Set<string>;
   readonly #queues: Set<string>;
+  readonly #numbers: Change[];
   readonly #isIgnored: ReturnType<typeof destinationFilter>;
 
   /** `idle` are the experiments that sent nothing, and `inTurn` sent the write twice. Later `repeats` reveal more of what varies, such as a minute. */
@@ -120,6 +131,7 @@ export class NormalOutcome {
     this.#stamps = new Stamps(setting, [one, two], this.#volatile, this.calls);
     for (const column of this.#volatile) if (this.#stamps.has(column)) this.#volatile.delete(column);
     this.effect = this.compared(two);
+    this.#numbers = this.effect.filter((row) => this.isQueue(row.store) && isOwnNumber(row, this.calls));
     const doubled = differencesOf(this.effect, this.compared(inTurn?.changes ?? two));
     const grown = new Set(doubled.filter(({ column }) => column === undefined).map(placeOf));
     this.counters = new Set(
@@ -140,6 +152,15 @@ export class NormalOutcome {
   /** Whether the store holds keys that workers poll. Their bookkeeping differs whenever a job is retried. */
   isQueue(store: string): boolean {
     return this.#queues.has(store);
+  }
+
+  isInQueue(row: Pick<Change, 'store' | 'table'>): boolean {
+    return this.isQueue(row.store) && !this.#numbers.some((one) => placeOf(one) === placeOf(row));
+  }
+
+  /** Whether the request writes to a queue's store, in which it also keeps a number of its own. */
+  mayMoveNumber({ to, isJob }: ExperimentCall): boolean {
+    return !isJob && this.#numbers.some(({ store }) => store === to);
   }
 
   /** Whether the call goes to a key store, or to a table of sessions or of a cache. */

@@ -19,7 +19,7 @@ function footprintsOf(experiments: Experiments, writes: readonly number[]): Foot
   const polls = new Set(experiments.all.flatMap(({ sent, calls }) => (sent.length === 0 ? calls.map(callKey) : [])));
   return writes.map((write) => {
     const normal = experiments.normalOf(write);
-    const changes = normal.effect.filter(({ store }) => !normal.isQueue(store));
+    const changes = normal.effect.filter((row) => !normal.isInQueue(row));
     const own = normal.calls.filter((call) => !polls.has(callKey(call)));
     const calls = [...new Map(own.map((call) => [callKey(call), call])).values()];
     return { write, calls, changes, tables: [...new Map(changes.map((one) => [placeOf(one), one])).values()] };

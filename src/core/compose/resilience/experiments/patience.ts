@@ -99,9 +99,7 @@ const hasWorker = (normal: NormalOutcome): boolean =>
 
 /** A job outlives its process only if something was stored, other than a time of last use. */
 const mayHaveStoredJob = (normal: NormalOutcome, { changes }: Experiment): boolean =>
-  changes.some(
-    (change) => change.op !== 'update' || normal.isQueue(change.store) || normal.compared([change]).length > 0,
-  );
+  changes.some((change) => change.op !== 'update' || normal.isInQueue(change) || normal.compared([change]).length > 0);
 
 /** Calls to a store may have been rolled back, which its changes show. */
 const hasLeftAnything = (normal: NormalOutcome, experiment: Experiment): boolean =>
@@ -217,7 +215,7 @@ export function patienceMs(
     return hasLeftAnything(normal, experiment) ? usualMs : 0;
   // A job that has not ended will run again, and may then repeat its work.
   const last = normal.calls.findLast((call) => call.isJob && isWrite(call));
-  const hasLeftRow = remarks.some(({ store }) => !normal.isQueue(store));
+  const hasLeftRow = remarks.some((row) => !normal.isInQueue(row));
   const isPending = unservedIn(normal, experiment).some(
     (call) => call === last || (call.isJob && isFaulted(experiment, call) && (isKill || hasLeftRow)),
   );

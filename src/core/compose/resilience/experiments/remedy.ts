@@ -111,7 +111,7 @@ export function remedyOf(experiments: Experiments, experiment: Experiment, sight
   // The failed delivery was remembered, so the next one was ignored.
   if (kind === 'false-success') return experiment.responses[0]?.isAcknowledged ? 'error' : 'delivery';
   const lasting = kind === 'partial-write' && lastingCallIn(normal, experiment);
-  if (lasting && normal.compared(experiment.changes).every(({ store }) => normal.isQueue(store)))
+  if (lasting && normal.compared(experiment.changes).every((row) => normal.isInQueue(row)))
     return lasting === 'created' ? 'pending' : lasting;
   if (kind === 'partial-write' && missesOnlyDoubt(experiments, experiment)) return 'doubt';
   if (differences.some(isOtherState) && kind === 'partial-write') return 'amount';

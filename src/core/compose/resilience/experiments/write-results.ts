@@ -36,9 +36,9 @@ export function listOf(names: readonly string[], max = NAMES_MAX): string {
 /** The tables and the calls to unreadable services that are compared. */
 export const changesOf = (normal: NormalOutcome): string[] =>
   distinct([
-    ...normal.effect.filter(({ store }) => !normal.isQueue(store)).map(placeOf),
+    ...normal.effect.filter((row) => !normal.isInQueue(row)).map(placeOf),
     ...normal.counted.map(({ to, command }) => `${to}: ${command}`),
-    ...normal.effect.flatMap(({ store }) => (normal.isQueue(store) ? store : [])),
+    ...normal.effect.flatMap((row) => (normal.isInQueue(row) ? row.store : [])),
   ]);
 
 /** `runMs` is when the run began. */
@@ -219,7 +219,7 @@ function whenOf(experiments: Experiments, { write, action, sent }: Experiment): 
 
 /** What a failed request has left. If that is only some columns, such as a counter, their table would not show the damage. */
 function keptIn(normal: NormalOutcome, { changes }: Experiment, wrong: readonly string[]): string[] {
-  const left = normal.compared(changes).filter(({ store }) => !normal.isQueue(store));
+  const left = normal.compared(changes).filter((row) => !normal.isInQueue(row));
   const [intact, usual] = [changesOf(normal).filter((place) => !wrong.includes(place)), scopeOf(normal.effect)];
   if (left.some(({ op }) => op !== 'update')) return intact;
   const columns = [...scopeOf(left)];

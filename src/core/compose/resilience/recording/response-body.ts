@@ -66,6 +66,15 @@ function statesError(field: Field): boolean {
   return (value >= 400 && value < 600 && Number(normal?.value) < 400) || (name === 'code' && normal?.value === 0);
 }
 
+/** As `"status": 0` has, where it is normally 1. */
+const hasLostResult = (field: Field): boolean =>
+  field.isTop &&
+  [SUCCESS, STATUS].some((form) => form.test(field.name)) &&
+  typeof field.value === 'number' &&
+  field.value <= 0 &&
+  hasChanged(field) &&
+  Number(field.normal?.value) > 0;
+
 /** Whether an object has fields that no normal response has, and nothing that they have. One that says `true` may mean yes. */
 const isForeign = (fields: readonly Field[]): boolean =>
   fields.some(({ normal }) => normal === undefined) &&
@@ -82,7 +91,8 @@ function writeHasFailed({ fields, objects, flipped }: Difference, status: number
   );
   // A flag beside the normal content may report a state, such as low stock, that the writes themselves have changed.
   const isDenied = flipped.some(({ value }) => value === false) && !fields.some(hasNewId);
-  return isReplaced || isDenied;
+  // Beside an id, a number may be the state of a record.
+  return isReplaced || isDenied || (fields.some(hasLostResult) && fields.every(({ name }) => name !== 'id'));
 }
 
 /** A read may list things that have failed. One that gets another request's content is a wrong response instead. */

@@ -38,11 +38,28 @@ export const plain = (text: string): string =>
 export const isThrottled = ({ status, headers }: Pick<HttpResponse, 'status' | 'headers'>): boolean =>
   status === 429 || (status === 403 && (headers['x-ratelimit-remaining'] ?? headers['ratelimit-remaining']) === '0');
 
-/** The segments of the path to which a response redirects, without those that have a number; none if it does not. */
-function targetOf({ status, headers }: HttpResponse): string[] {
+/** The segments of the path to which a response redirects; none if it does not. */
+function segmentsOf({ status, headers }: HttpResponse): string[] {
   const url = status < 300 || status === 304 ? null : URL.parse(String(headers['location'] ?? ''), 'http://host');
-  return url?.pathname.split('/').map((segment) => (/\d/.test(segment) ? '*' : segment)) ?? [];
+  return url?.pathname.split('/') ?? [];
 }
+
+const targetOf = (response: HttpResponse): string[] =>
+  segmentsOf(response).map((segment) => (/\d/.test(segment) ? '*' : segment));
+
+/** As `/orders/new` has, in place of `/orders/17`. A missing id still claims a success. */
+const hasWordForId = (response: HttpResponse, successes: readonly HttpResponse[]): boolean =>
+  segmentsOf(response).some(
+    (segment, at) =>
+      /^(?!undefined$|null$|None$|NaN$)\D+$/.test(segment) &&
+      successes.every((one) => /^\d+$/.test(segmentsOf(one)[at] ?? '')),
+  );
+
+/** Whether the two differ in nothing that could tell how their requests went. */
+export const areAlike = (one: HttpResponse, other: HttpResponse): boolean =>
+  one.status === other.status &&
+  String(targetOf(one)) === String(targetOf(other)) &&
+  compareResponse(one, [other]) === 'usual';
 
 /** One success cannot show which segments are constant: a slug varies from copy to copy. */
 function leadsElsewhere(response: HttpResponse, successes: readonly HttpResponse[]): boolean {
@@ -50,7 +67,10 @@ function leadsElsewhere(response: HttpResponse, successes: readonly HttpResponse
   const alike = normal.filter(({ length }) => length === own.length);
   const differs = (segment: string, at: number): boolean =>
     alike.every((other) => other[at] === alike[0]?.[at] && other[at] !== '*' && other[at] !== segment);
-  return normal.length > 0 && (alike.length === 0 || (alike.length > 1 && own.some(differs)));
+  return (
+    normal.length > 0 &&
+    (alike.length === 0 || hasWordForId(response, successes) || (alike.length > 1 && own.some(differs)))
+  );
 }
 
 /**

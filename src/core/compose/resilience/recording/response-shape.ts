@@ -70,6 +70,7 @@ export function shapeOf(body: string): BodyShape {
   const documents = documentsIn(trimmed);
   for (const value of documents)
     if (isFields(value)) addResponse(shape, value, '');
+    else if (value === null) addPart(shape, {}, '', true);
     else if (!Array.isArray(value)) addType('(value)', valueOf(value));
     else if (value.length > 0 && (value.every(isGraphQl) || value.every(isJsonRpc)))
       value.forEach((response, index) => addResponse(shape, response, `${index}`));
@@ -78,7 +79,7 @@ export function shapeOf(body: string): BodyShape {
       addWrapped(shape, value, '', 0);
     }
   if (documents.length > 0) return shape;
-  if (trimmed !== '') addType('(text)');
+  if (trimmed !== '') addType('(text)', valueOf(trimmed));
   else addPart(shape, {}, '', true);
   return { ...shape, text: trimmed };
 }
