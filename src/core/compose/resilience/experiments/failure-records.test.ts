@@ -111,3 +111,14 @@ test.each([
     notes.experiments.judge(notes.run({ write: 0, sent: [0, 0] }, { rows: [...NORMAL, first, second] })).kind,
   ).toBe(kind);
 });
+
+test('an ignored error and a missing transaction are two findings, although both lose the same table', () => {
+  const notes = new Notes(['a', 'b'].map((path) => ({ request: `POST /${path}`, appended: [] })));
+  for (const [write, seen] of [{ rows: [] }, { rows: [order(70)], statuses: [500] }].entries()) {
+    const normal = { rows: [...seen.rows, stock(0)], calls: [TAKE] };
+    notes.learn(write, normal);
+    for (let run = 0; run < 2; run += 1) notes.run({ ...CUT, write, sent: [write] }, seen);
+    notes.run({ write, sent: [write] }, normal);
+  }
+  expect(writeFindingsOf(writeRowsOf(notes.experiments, 0))).toHaveLength(2);
+});

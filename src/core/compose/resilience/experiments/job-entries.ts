@@ -7,10 +7,12 @@ import { hasJobs, isInsert, isUpdatedByJob } from './points.ts';
 /** Simultaneous requests may share one job, and so leave fewer finished ones. A job that is lost shows in its other results. */
 export function isMerged(normal: NormalOutcome, { op, type, seen, table }: Difference): boolean {
   if (op !== 'insert' || type !== 'missing' || seen === 0 || !isUpdatedByJob(normal, table)) return false;
-  const { calls, counted, effect } = normal;
+  const { calls, counted, effect, repeats } = normal;
+  // A job of the same service may begin before the response.
+  const jobs = new Set(repeats.flatMap((one) => one.calls.filter(({ isJob }) => isJob).map(callKey)));
   const isResult = (call: UsualCall): boolean =>
     counted.includes(call) || effect.some((one) => one.table !== table && one.table === tableOf(call));
-  return calls.some((call) => call.isJob && isWrite(call) && isResult(call));
+  return calls.some((call) => jobs.has(callKey(call)) && isWrite(call) && isResult(call));
 }
 
 /** Whether it is the one row of a queue that workers poll, and its job has been done without it, as by a sweep. */

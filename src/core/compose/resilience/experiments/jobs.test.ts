@@ -305,3 +305,13 @@ test.each([
   const notes = new Notes(WRITES).learn(0, { rows: [page, inserted('jobs', { id: 2 })], calls: [call('INSERT jobs')] });
   expect(notes.experiments.judge(notes.run(cut(call('INSERT jobs')), { rows: [page], calls })).kind).toBe(kind);
 });
+
+test.each([
+  [['BRPOP', 'INCRBY'], 'INSERT fees'],
+  [['HDEL', 'BRPOP', 'INCRBY'], 'BRPOP'],
+])('a job whose work is followed by %j ends with %s', (commands, last) => {
+  const after = commands.map((command) => job(command, { to: 'redis', isBlocking: command === 'BRPOP' }));
+  const calls = [call('LPUSH', { to: 'redis' }), job('INSERT fees'), ...after];
+  const notes = new Notes(WRITES).learn(0, { rows: [inserted('fees', { id: 1 })], calls });
+  expect(notes.experiments.normalOf(0).calls.at(-1)?.command).toBe(last);
+});

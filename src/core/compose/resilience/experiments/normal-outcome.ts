@@ -25,14 +25,25 @@ function numbered(calls: readonly ExperimentCall[]): UsualCall[] {
   });
 }
 
+/** Sidekiq acknowledges nothing: it pops the next job right after its work. What follows is its heartbeat. */
+function popsNextJob({ calls }: Experiment, worker: string, queues: ReadonlySet<string>): boolean {
+  const own = calls.filter((call) => call.from === worker && call.isJob && isWrite(call));
+  return own[own.findLastIndex(({ to }) => !queues.has(to)) + 1]?.command === 'BRPOP';
+}
+
 /** A worker's job is over once it has acknowledged it, and blocks for the next. Later calls only depend on how long it was watched. */
-function withoutIdlePolls(calls: readonly UsualCall[], queues: ReadonlySet<string>): UsualCall[] {
+function withoutIdlePolls(
+  calls: readonly UsualCall[],
+  queues: ReadonlySet<string>,
+  repeats: readonly Experiment[],
+): UsualCall[] {
   const workers = Map.groupBy(
     calls.filter(({ isJob }) => isJob),
     ({ from }) => from,
   );
-  const idle = [...workers.values()].flatMap((own) => {
+  const idle = [...workers].flatMap(([worker, own]) => {
     const work = own.findLastIndex((call) => isWrite(call) && !queues.has(call.to));
+    if (work >= 0 && repeats.every((one) => popsNextJob(one, worker, queues))) return own.slice(work + 1);
     const acknowledgement = own.findIndex((call, index) => index > work && isWrite(call) && !call.isBlocking);
     const wait = own.findIndex((call, index) => index > Math.max(work, acknowledgement) && call.isBlocking);
     // One that runs several jobs at once is blocked already, and polls again only after its timeout.
@@ -115,7 +126,9 @@ export class NormalOutcome {
       ...two.map(({ store }) => store),
       ...calls.flatMap((one) => (one.write || !one.isJob ? one.to : [])),
     ]);
-    this.calls = withoutIdlePolls(calls, this.#queues).filter(({ to }) => !this.isQueue(to) || fed.has(to));
+    this.calls = withoutIdlePolls(calls, this.#queues, repeats.slice(0, 2)).filter(
+      ({ to }) => !this.isQueue(to) || fed.has(to),
+    );
     const foreign = backgroundTablesIn(setting, this.calls).filter((place) =>
       two.some((row) => placeOf(row) === place),
     );

@@ -82,7 +82,9 @@ const routesOf = ({ requests }: Sighting): string => String(requests.map(without
 
 function isSameDamage(a: Sighting, b: Sighting): boolean {
   const isSameWrite = routesOf(a) === routesOf(b);
-  return isSameCause(a, b, isSameWrite) && (isSameWrite || sharesOperation(a, b));
+  // An ignored error in one write says nothing about a missing transaction in another.
+  const isAlike = sharesOperation(a, b) && advises(a, 'error') === advises(b, 'error');
+  return isSameCause(a, b, isSameWrite) && (isSameWrite || isAlike);
 }
 
 const countersOf = ({ kind, trigger, remedy, differences }: Sighting): string[] =>
