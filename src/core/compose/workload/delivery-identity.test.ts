@@ -28,6 +28,7 @@ test.each([
     request({ shop_id: 'shop_1', url: 'https://a.test' }, [], { target: '/webhooks' }),
     false,
   ],
+  ['an id, to test a webhook', request({ shop_id: 'shop_1' }, [], { target: '/webhooks/3/test' }), false],
   ['a number', request({ id: 7 }), false],
   ['the id of a JSON-RPC call', request({ id: ID, method: 'add' }), false],
   ['no JSON object', request(null), false],

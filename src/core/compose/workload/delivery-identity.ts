@@ -12,6 +12,9 @@ const GENERATED_ID = /^(?=.*\d)(?=.*[a-z])[\w-]{12,}$/i;
 /** A smoke test may give a webhook a short one, such as `evt_1`. */
 const TYPED_ID = /^(?=.*\d)(?=.*[a-z])[\w-]+$/i;
 
+/** One that goes on with an id manages a webhook. */
+const RECEIVER_PATH = /^[^?]*(?:web|\/)hooks?(?:\/[a-z_-]*)*(?:\?|$)/i;
+
 const OWN_IDS_MAX = 3;
 
 const isSupplied = (id: string, { startUs }: Captured, earlier: readonly Captured[]): boolean =>
@@ -39,7 +42,7 @@ export function hasOwnIdentity(request: Captured, earlier: readonly Captured[]):
   const isWebhook = /hook/i.test(target);
   const isOwn = (id: unknown): boolean =>
     typeof id === 'string' && (isWebhook ? TYPED_ID : GENERATED_ID).test(id) && !isSupplied(id, request, earlier);
-  if (isWebhook && namesNewRecord(request, earlier)) return true;
+  if (RECEIVER_PATH.test(target) && namesNewRecord(request, earlier)) return true;
   return Object.entries(fields).some(([name, value]) => {
     if (name === 'id') return fields['method'] === undefined && isOwn(value);
     // In a user's request, an event is more likely a concert.

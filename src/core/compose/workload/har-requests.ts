@@ -50,13 +50,11 @@ const graphQlBatch = z.union([
   graphQlOperation.transform((operation) => [operation]),
   z.array(graphQlOperation).min(1),
 ]);
-/** It begins or ends a word, unlike in `catalog-offers`. A record that is signed off is approved. */
-const LOGOUT =
-  /\b(?:log|sign)out|(?:log|sign) ?out\b|log ?off\b|(?<!\/(?:\d{1,20}|[\w ]{20,40})\/)\bsign ?off(?![ a-z])/i;
+const LOGOUT = /(?:log|sign)[-_]?(?:out|off)/i;
 
 export const isStatic = (contentType: string, path: string): boolean =>
   STATIC_TYPE.test(contentType) || STATIC_PATH.test(path);
-export const isLogout = (target: string): boolean => LOGOUT.test(target.replaceAll(/[-_]|(?<=[a-z])(?=[A-Z])/g, ' '));
+export const isLogout = (target: string): boolean => LOGOUT.test(target);
 
 /** Throws `bad-usage` if the file is too large. Call it before reading the file. */
 export function checkRequestFileSize(bytes: number, file: string): void {

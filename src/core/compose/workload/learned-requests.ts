@@ -54,6 +54,11 @@ const LOGIN =
 /** These words mean a login only if no resource precedes them, as one does in `/payments/7/authorize`. */
 const LOGIN_PATH =
   /(?:^(?:\/(?:api|rest|v\d+|users?|accounts?|admin|security|jwt))*|\/auth)(?:\/(?:auth|authorize|tokens?|sessions?|refresh))+(?:\/new)?\/?$/i;
+/** `catalog-offers` is no logout, and a record that is signed off is approved. A GET is left out on less evidence. */
+const LOGOUT_WORD =
+  /logo(?:ut|ff)|signout|(?:log|sign) out\b|log off\b|(?<!s\/(?:\d{1,20}|[\w ]{20,40})\/)sign ?off(?![ a-z])/i;
+/** Unlike a path, an action such as `join` or `unregister` may only be confirmed by its password. */
+const SIGN_UP_ACTION = /(?:^|\.)(?:register|sign[-_]?up|create_?(?:user|account))$/i;
 const SIGN_UP =
   /regist|sign[-_]?up|join|enrol|create_?(?:user|account|customer|admin)|(?:user|account|customer)Create|\/(?:user|account|customer|member)s?(?:\/(?:add|new|create))?\/?$/i;
 const PASSWORD = /passw(?:or)?d|^pwd$/i;
@@ -78,6 +83,7 @@ export function methodOf(exchange: Captured): string {
 export const operationsOf = (exchange: Captured): string[] =>
   operationNames(headerOf(exchange, 'content-type'), exchange.body);
 
+const namesLogout = (name: string): boolean => LOGOUT_WORD.test(name.replaceAll(/[-_]|(?<=[a-z])(?=[A-Z])/g, ' '));
 const isLoginPath = (path: string): boolean => LOGIN.test(path) || LOGIN_PATH.test(path);
 const leadsToLogin = (location: string): boolean => isLoginPath(URL.parse(location, 'http://host')?.pathname ?? '');
 /** Anywhere but at a login, a `pass` may be a ticket. */
@@ -121,7 +127,8 @@ export function isSignUp(exchange: Captured): boolean {
   if (actionOf(exchange).names.some((name) => LOGIN.test(name) && !SIGN_UP.test(name))) return false;
   const isNew = exchange.status === 201 || (passwords.length > 1 && markableOf(fieldsIn(exchange)).length > 0);
   return (
-    names.some((name) => SIGN_UP.test(name)) ||
+    names.some((name) => SIGN_UP_ACTION.test(name)) ||
+    [pathOf(exchange), ...operationsOf(exchange)].some((name) => SIGN_UP.test(name)) ||
     (isNew && !names.some((name) => isLoginPath(name) || SESSION_PATH.test(name)))
   );
 }
@@ -151,7 +158,7 @@ export function kindOf(exchange: Captured): LearnedKind | LeftOut {
   const callsLogout = fieldsIn(exchange).some(({ name, value }) => name === 'method' && /(?:^|\.)logout$/i.test(value));
   if (
     callsLogout ||
-    [target, ...operations].some(isLogout) ||
+    [target, ...operations].some(isRead ? isLogout : namesLogout) ||
     (methodOf(exchange) === 'DELETE' && SESSION_PATH.test(path))
   )
     return 'logout';

@@ -221,7 +221,7 @@ export class Writes {
     return { response: { status, isAcknowledged, ...(result === 'unusual' && { isUnusual: true }) }, headers };
   }
 
-  /** From now on, a response like the last one is a success. False if it states an error, or already is one. */
+  /** From now on, a response like the last one is a success. False if it is an error by itself, or already is one. */
   async acceptLast(): Promise<boolean> {
     const write = this.#sent.at(-1)?.write ?? 0;
     const [response, parent] = [await this.#responses.get(write), this.#entries[write]?.parent ?? write];

@@ -1,4 +1,5 @@
 /** Compares what two experiments changed. Pure. */
+import { isStateName } from '#protocol/row-state.ts';
 import type { Change, ChangedCell } from '../recording/experiment-events.ts';
 import { placeOf } from './encode.ts';
 
@@ -28,7 +29,7 @@ export const isOtherState = (difference: Difference): boolean =>
   difference.column !== undefined &&
   difference.type === 'value' &&
   Boolean(difference.expected?.isLabel && difference.seen?.isLabel) &&
-  !(difference.expected?.isNumbered && difference.seen?.isNumbered);
+  !(difference.expected?.isNumbered && difference.seen?.isNumbered && !isStateName(difference.column));
 
 /** A retry gets new ids, so a value also matches if it differs only in those. */
 const isSame = (a: ChangedCell | undefined, b: ChangedCell | undefined): boolean =>

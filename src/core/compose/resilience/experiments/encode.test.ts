@@ -24,6 +24,7 @@ test.each([
   ['status', 1, 2, true],
   ['quantity', 1, 2, false],
   ['status', 200, 500, false],
+  ['status', 'step1', 'step3', true],
   ['number', 'ORD-0041', 'ORD-0042', false],
 ])('%s is %s or %s', (name, usual, seen, isState) => {
   const rows = (value: string | number) => [inserted('orders', { id: 70, [name]: value })];

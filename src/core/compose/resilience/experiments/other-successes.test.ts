@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { inserted, Notes } from './experiments.testing.ts';
+import { inserted, Notes, updated } from './experiments.testing.ts';
 import { succeedsOtherwise } from './other-successes.ts';
 
 const rowsOf = (id: number, state = 'paid') => [inserted('orders', { id, state }), inserted('visits', { id })];
@@ -14,4 +14,14 @@ test.each([
   const inTurn = notes.run({ write: 0, sent: [0, 0] }, { rows: [...rowsOf(70), ...more] });
   inTurn.responses[1] = { status, isAcknowledged: false };
   expect(succeedsOtherwise(notes.experiments.normalOf(0), inTurn)).toBe(expected);
+});
+
+test('a refusal that counts its attempt is no success', () => {
+  const rows = (attempts: number) => [
+    updated('coupons', { id: 1, used: false, attempts: 0 }, { used: true, attempts }),
+  ];
+  const notes = new Notes([{ request: 'POST /', appended: [] }]).learn(0, { rows: rows(1) });
+  const inTurn = notes.run({ write: 0, sent: [0, 0] }, { rows: rows(2) });
+  inTurn.responses[1] = { status: 200, isAcknowledged: false };
+  expect(succeedsOtherwise(notes.experiments.normalOf(0), inTurn)).toBe(false);
 });

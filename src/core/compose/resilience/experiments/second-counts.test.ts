@@ -14,6 +14,7 @@ test.each<[string, RowChange[], string, number, RowChange[], boolean]>([
   ['counts its one follower again', [inserted('follows', { id: 70 })], 'followers_count', 1, [], true],
   ['credits its one tip again', [tip], 'balance', 30, [], true],
   ['adds and counts another like', [like], 'likes', 1, [inserted('post_likes', { id: 71 })], false],
+  ['counts another view of one viewer', [inserted('viewers', { id: 70 })], 'views', 1, [], false],
   ['raises a version', [like], 'version', 1, [], false],
   ['moves an amount that its row does not hold', [tip], 'balance', 40, [], false],
   ['records the amount elsewhere', [tip], 'balance', 30, [inserted('entries', { id: 71 })], false],

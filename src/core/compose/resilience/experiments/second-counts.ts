@@ -9,11 +9,11 @@ import { isAmount } from './second-deletions.ts';
 import { holdsAmount } from './second-transitions.ts';
 
 const stemsOf = (name: string): string[] =>
-  name.split(/[^a-zA-Z]+|(?<=[a-z])(?=[A-Z])/).map((word) => word.toLowerCase().replace(/(?:ies|ers?|es|[sey])$/, ''));
+  name.split(/[^a-zA-Z]+|(?<=[a-z])(?=[A-Z])/).map((word) => word.toLowerCase().replace(/(?:ies|es|[sey])$/, ''));
 
-/** As `likeCount` is after `post_likes`. */
+/** As `likeCount` is after `post_likes`, and `followers` after `follows`. */
 const isNamedAfter = (column: string, { table }: Change): boolean =>
-  stemsOf(column).some((stem) => stem !== '' && stem === stemsOf(table).at(-1));
+  stemsOf(column).some((stem) => stem !== '' && [stem, stem.replace(/er$/, '')].includes(stemsOf(table).at(-1) ?? ''));
 
 /** The rows that the write adds or removes in a database, outside of the tables in `again`. */
 const skippedRows = ({ effect, setting }: NormalOutcome, again: readonly (Change | Difference)[]): Change[] =>

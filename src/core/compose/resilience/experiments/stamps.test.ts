@@ -104,3 +104,16 @@ test('a secret and a future date are renewed, unless reads or most writes do tha
   expect(renewedByFew([{ renewed }, { renewedBefore: renewed }])).toEqual([]);
   expect(renewedByFew([{ renewed }, { renewed }, {}])).toEqual([]);
 });
+
+test.each([
+  [2, null],
+  [1, 'partial-write'],
+])('a failed edit leaves only a stamp, and two in turn make %i updates', (count, kind) => {
+  const seen = (times = 1) => ({
+    rows: [used(), updated('users', { id: 1, name: 'a' }, { name: 'b' })],
+    calls: Array.from({ length: times }, () => call('UPDATE users')),
+  });
+  const notes = new Notes(WRITES).learn(0, seen(), seen());
+  notes.run({ write: 0, sent: [0, 0] }, seen(count));
+  expect(notes.experiments.judge(notes.run(CUT, { rows: [used()], statuses: [500] })).kind).toBe(kind);
+});

@@ -92,7 +92,7 @@ function writeHasFailed({ fields, objects, flipped }: Difference, status: number
   // A flag beside the normal content may report a state, such as low stock, that the writes themselves have changed.
   const isDenied = flipped.some(({ value }) => value === false) && !fields.some(hasNewId);
   // Beside an id, a number may be the state of a record.
-  return isReplaced || isDenied || (fields.some(hasLostResult) && fields.every(({ name }) => name !== 'id'));
+  return isReplaced || isDenied || (fields.some(hasLostResult) && fields.every(({ name }) => !/id$/i.test(name)));
 }
 
 /** A read may list things that have failed. One that gets another request's content is a wrong response instead. */

@@ -10,7 +10,7 @@ test.each([
   ['{"status":0,"msg":"No"}', '{"status":1,"msg":"Saved"}', true],
   ['{"success":0}', '{"success":1}', true],
   ['{"code":-1}', '{"code":200}', true],
-  ['{"id":4,"status":0}', '{"id":4,"status":1}', false],
+  ['{"_id":4,"status":0}', '{"_id":4,"status":1}', false],
   ['{"left":0}', '{"left":1}', false],
   ['error', 'ok', true],
   ['queued', 'ok', false],
