@@ -138,6 +138,14 @@ describe.for(Object.entries(SERVERS))('%s', ([product, start]) => {
     expect(tracked.tables).toContainEqual({ store: 'db', table: 'orders', references: { user_id: 'users' } });
   });
 
+  test('a boolean is read as one, and another small number is not', async () => {
+    const { app, tracked } = await setUp();
+    await app('CREATE TABLE flags (n tinyint PRIMARY KEY, paid boolean, sent bit(1))');
+    await tracked.save();
+    await app('INSERT INTO flags VALUES (1, 1, 0)');
+    expect((await tracked.changes()).map(({ after }) => after)).toEqual([{ n: 1, paid: true, sent: false }]);
+  });
+
   test('a trigger that a restore has skipped still fires in each later session, without a binary log', async () => {
     const { app, tracked } = await setUp();
     await app('CREATE TABLE tallies (n int PRIMARY KEY); INSERT INTO tallies VALUES (1)');
