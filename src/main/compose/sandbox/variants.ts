@@ -128,11 +128,12 @@ export function withRecordsSwapped(context: Context, write: number): number[] {
 export async function withOtherTexts(context: Context, write: number): Promise<number | null> {
   const { writes } = context.bench;
   const { template } = writes.learned[write] ?? {};
-  if (!template || textsOf(template).length === 0 || writes.freshCopyOf(write)) return null;
+  const texts = template ? textsOf(template) : [];
+  if (!template || texts.length === 0 || writes.freshCopyOf(write)) return null;
   // An ORM writes only what differs, so a text that a form sends unchanged would rightly keep the other request's value.
   const updates = context.experiments.normalOf(write).effect.filter(({ op }) => op === 'update');
   const columns = updates.flatMap(({ cells }) => Object.keys(cells).map(lettersOf));
-  const edited = textsOf(template).filter(({ name }) => columns.includes(lettersOf(/(\w*)\]?$/.exec(name)?.[1] ?? '')));
+  const edited = texts.filter(({ name }) => columns.includes(lettersOf(/(\w*)\]?$/.exec(name)?.[1] ?? '')));
   const prepared = await writes.prepare(
     freshCopyOf(template.history, [template], edited.length > 0 ? () => edited : textsOf),
   );

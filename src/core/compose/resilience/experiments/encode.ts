@@ -119,8 +119,10 @@ export class Values {
       for (const [name, cell] of op === 'insert' ? Object.entries(cells) : [])
         if (statuses.includes(Number(whole[name]))) cell.isStatus = true;
       // An account may hold its own token.
-      const isAccount = Object.keys(whole).some((name) => /passw/i.test(name));
-      const isSession = op === 'insert' && !isAccount && Object.values(whole).some(isIssued);
+      const isSession =
+        op === 'insert' &&
+        Object.values(whole).some(isIssued) &&
+        !Object.keys(whole).some((name) => /passw/i.test(name));
       // The fields of a Redis hash share one column, which one time among them must not make volatile.
       const time = op === 'update' && String(key) === 'key,field' && cells['value']?.isTime && cells['value'];
       return { store, table, op, key: id, cells: time ? { time } : cells, ...(isSession && { isSession }) };
@@ -190,6 +192,7 @@ export class Values {
 
 /** Null if the text holds none of the ids. A JSON field that had a number `before`, and is no key, is a counter. */
 function withoutIds(text: string, ids: ReadonlySet<string>, before: Cell): string | null {
+  if (ids.size === 0) return null;
   const counters = new Set(
     [...String(before).matchAll(JSON_NUMBER)].flatMap(([, name = '']) => (isKeyName(name) ? [] : name)),
   );
