@@ -10,13 +10,17 @@ services:
     <<: *node
     entrypoint: ['/usr/local/bin/node', '/market/api.mjs']
     ports: ['127.0.0.1::8000']
-    depends_on: { replica: { condition: service_healthy } }
+    depends_on:
+      db: { condition: service_healthy }
+      replica: { condition: service_healthy, required: false }
   worker:
     <<: *node
+    profiles: [market, invoices]
     entrypoint: ['/usr/local/bin/node', '${WORKER_FLAG:---no-watch}', '/market/worker.mjs']
     depends_on: { db: { condition: service_healthy } }
   alarms:
     <<: *node
+    profiles: [market]
     entrypoint: ['/usr/local/bin/node', '/market/alarms.mjs']
     deploy: { replicas: 2 }
     depends_on: { db: { condition: service_healthy } }
@@ -27,6 +31,7 @@ services:
     depends_on: { db: { condition: service_healthy } }
   files:
     <<: *node
+    profiles: [market, studio, files]
     entrypoint: ['/usr/local/bin/node', '/market/files.mjs']
   db: &db
     image: ${ORRERY_IMAGE:-node:24-slim}
@@ -46,6 +51,7 @@ services:
       start_period: 4m
   replica:
     <<: *db
+    profiles: [market]
     environment: { POSTGRES_USER: market, POSTGRES_PASSWORD: test, PRIMARY: db }
     depends_on: { db: { condition: service_healthy } }
   redis:

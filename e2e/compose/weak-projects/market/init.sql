@@ -109,7 +109,6 @@ insert into racks values (1, 0);
 insert into purchases values (1, 'pending');
 insert into meters values (1, 0);
 create table guests (id serial primary key, greetings int);
-create table wishes (id serial primary key);
 create table menus (id serial primary key, dishes jsonb);
 create table cooks (id serial primary key, is_in bool);
 insert into guests values (1, 0);

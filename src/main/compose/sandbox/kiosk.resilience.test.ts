@@ -17,7 +17,7 @@ const CHECKS = [
 ];
 
 test('finds each, and clears its fix', { tags: ['slow', 'postgres'], timeout: RUN_LIMIT_MS }, async () => {
-  const kiosk = openMarket('kiosk-smoke.mjs');
+  const kiosk = openMarket('kiosk-smoke.mjs', 'files');
   const run = () => kiosk.test('--faults', 'cut,twice,pair', '--arrival-timeout', '2s');
   const report = await run();
   expect(checksIn(report, 'weak')).toEqual(CHECKS);
@@ -30,7 +30,7 @@ test('finds each, and clears its fix', { tags: ['slow', 'postgres'], timeout: RU
 });
 
 test('finds a callback that overtakes its row', { tags: ['slow', 'postgres'], timeout: RUN_LIMIT_MS }, async () => {
-  const kiosk = openMarket('parcel-smoke.mjs');
+  const kiosk = openMarket('parcel-smoke.mjs', 'files');
   const run = () => kiosk.test('--faults', 'twice', '--arrival-timeout', '2s');
   expect(checksIn(await run(), 'weak')).toEqual(['POST /parcels twice']);
   vi.stubEnv('FIXED', '1');

@@ -19,8 +19,7 @@ test(
   'starts a worker that polls every 15 s only to repair an outcome',
   { tags: ['slow', 'postgres'], timeout: RUN_LIMIT_MS },
   async () => {
-    const market = openMarket('wiki-smoke.mjs');
-    vi.stubEnv('COMPOSE_PROFILES', 'wiki');
+    const market = openMarket('wiki-smoke.mjs', 'wiki');
     const checks = ['POST /wiki/pages cut', 'POST /wiki/visits cut'];
     const report = await market.test('--faults', 'cut');
     expect(checksIn(report, 'weak')).toEqual(checks);

@@ -8,7 +8,7 @@ test(
   'finds each planted defect from a smoke test alone, replays that, and confirms a fix',
   { tags: ['slow', 'postgres'], timeout: RUN_LIMIT_MS },
   async () => {
-    const market = openMarket();
+    const market = openMarket('smoke.mjs', 'market');
     const recording = path.join(market.home, 'run.jsonl.gz');
     const report = await market.test('--faults', 'cut,twice,pair,kill', '--arrival-timeout', '2s', '--save', recording);
     expect(checksIn(report, 'weak')).toEqual([

@@ -4,7 +4,7 @@ import { RUN_LIMIT_MS } from '../resilience/weak-project.testing.ts';
 import { checksIn, openMarket } from './market.testing.ts';
 
 test('accuses no correct design', { tags: ['slow', 'postgres'], timeout: RUN_LIMIT_MS }, async () => {
-  const market = openMarket();
+  const market = openMarket('smoke.mjs', 'market');
   vi.stubEnv('FIXED', '1');
   const report = await market.test('--faults', 'cut,twice,pair,kill');
   expect([report.findings, checksIn(report, 'unclear')]).toEqual([[], []]);

@@ -13,12 +13,14 @@ const ROOT = path.resolve(import.meta.dirname, '../../../..');
 type Report = ReturnType<typeof reportJson>;
 type Write = { request: string; states: Record<string, string> };
 
-export function openMarket(script = 'smoke.mjs') {
+/** @param profile adds the services that the script needs beside the API and its database */
+export function openMarket(script: string, profile = '') {
   const home = mkdtempSync(path.join(os.tmpdir(), 'orrery-market-'));
   // Compose names a project after its folder.
   const folder = path.join(home, path.basename(home).toLowerCase());
   cpSync(path.join(ROOT, 'e2e/compose/weak-projects/market'), folder, { recursive: true });
   vi.stubEnv('NODE_MODULES', path.join(ROOT, 'node_modules'));
+  vi.stubEnv('COMPOSE_PROFILES', profile);
   onTestFinished(() => {
     vi.unstubAllEnvs();
     rmSync(home, { recursive: true, force: true });

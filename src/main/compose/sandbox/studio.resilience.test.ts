@@ -41,8 +41,7 @@ test.each(['requests', 'jobs and caches'])(
     const checks = own(Object.keys(DEFECTS));
     const writes = [...new Set(checks.map(requestOf)), ...own(OTHER_WRITES)].flatMap((one) => ['--write', one]);
     const options = ['--faults', 'cut,twice,pair', '--arrival-timeout', '1s', ...writes];
-    const studio = openMarket('studio-smoke.mjs');
-    vi.stubEnv('COMPOSE_PROFILES', 'studio');
+    const studio = openMarket('studio-smoke.mjs', 'studio');
     const report = await studio.test(...options);
     expect(checksIn(report, 'weak')).toEqual(checks);
     const expected: [string, string][] = [
