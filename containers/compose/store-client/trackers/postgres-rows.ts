@@ -38,6 +38,9 @@ export async function lastRows(query: Query, relation: Relation): Promise<Row[]>
   return images.map(([image]) => rowOf(relation, image));
 }
 
+/** The application's triggers may keep other rows in step with the changed one. */
+const WITH_TRIGGERS = `SELECT set_config('session_replication_role', 'origin', true) WHERE current_setting('is_superuser') = 'on'`;
+
 export async function addTo(query: Query, { from, columns }: Relation, { key, amounts }: Addition): Promise<void> {
   const sums = columns
     .filter(({ name, isGenerated }) => Object.hasOwn(amounts, name) && !isGenerated)
@@ -45,7 +48,8 @@ export async function addTo(query: Query, { from, columns }: Relation, { key, am
   const matches = Object.entries(key).map(
     ([name, value]) => `${pg.escapeIdentifier(name)} = ${pg.escapeLiteral(String(value))}`,
   );
-  if (sums.length > 0) await query(`UPDATE ONLY ${from} SET ${sums.join()} WHERE ${matches.join(' AND ')}`);
+  if (sums.length > 0)
+    await query(`${WITH_TRIGGERS}; UPDATE ONLY ${from} SET ${sums.join()} WHERE ${matches.join(' AND ')}`);
 }
 
 /** The numbers of rows to remove from a table and to add to it. */
@@ -82,6 +86,7 @@ const TRIGGER_MODES = { O: '', A: 'ALWAYS', R: 'REPLICA' };
 
 /**
  * Turns off the triggers and foreign keys of these tables for the transaction, and returns the statements that must end it.
+ * A superuser's session has the ordinary ones off already.
  * An owner who is no superuser can only drop a foreign key. It comes back as `NOT VALID`, which is enforced but needs no scan.
  */
 export async function suspendRules(query: Query, relations: Relation[], isSuperuser: boolean): Promise<string> {
@@ -104,9 +109,7 @@ export async function suspendRules(query: Query, relations: Relation[], isSuperu
         CASE WHEN convalidated AND relkind = 'r' THEN 'NOT VALID' END)
     FROM involved JOIN pg_constraint k ON k.oid = id JOIN pg_class c ON c.oid = conrelid WHERE parent = 0 ORDER BY id`;
   if (!isSuperuser) steps.push(...(await query<string[]>(foreignKeys)));
-  await query(
-    (isSuperuser ? 'SET LOCAL session_replication_role = replica;' : '') + steps.map(([off]) => off).join(''),
-  );
+  if (steps.length > 0) await query(steps.map(([off]) => off).join(''));
   // A table with a pending check of a deferred constraint cannot be altered.
   return `SET CONSTRAINTS ALL IMMEDIATE; ${steps.map(([, on]) => on).join('')}`;
 }

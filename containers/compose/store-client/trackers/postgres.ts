@@ -19,14 +19,18 @@ import {
   type Tracker,
 } from './tracker.ts';
 
-/** The search path has the operators of extensions' types. The short deadlock timeout makes this session the victim. */
+/**
+ * The search path has the operators of extensions' types. The short deadlock timeout makes this session the victim.
+ * The replication role turns off triggers and foreign keys. It is set once, because each change discards all cached plans.
+ */
 const SESSION = `
   ${TEXT_SETTINGS.join('; ')}; SET default_transaction_read_only = off; SET default_transaction_isolation = 'read committed';
   SET statement_timeout = 0; SET idle_in_transaction_session_timeout = 0; SET lock_timeout = ${WAIT_MS};
   SET synchronous_commit = local; SET row_security = off; SET client_min_messages = error;
   SELECT set_config('search_path', concat_ws(', ', 'pg_catalog', 'public', string_agg(DISTINCT extnamespace::regnamespace::text, ', ')), false) FROM pg_extension;
   SELECT set_config('jit', 'off', false) WHERE current_setting('jit', true) IS NOT NULL;
-  SELECT set_config('deadlock_timeout', '20', false) WHERE current_setting('is_superuser') = 'on'`;
+  SELECT set_config('deadlock_timeout', '20', false), set_config('session_replication_role', 'replica', false)
+    WHERE current_setting('is_superuser') = 'on'`;
 
 const DATABASES = `SELECT oid, datname FROM pg_database
   WHERE datallowconn AND NOT datistemplate AND has_database_privilege(oid, 'CONNECT') ORDER BY 2`;
