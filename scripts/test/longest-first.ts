@@ -52,6 +52,8 @@ const LONGEST: Record<string, string[]> = {
     'desktop',
     'tower',
     'club',
+    'office',
+    'late-job',
   ],
 };
 

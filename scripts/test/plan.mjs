@@ -31,13 +31,10 @@ const QUICK = [
   ],
 ];
 const ALL = [
-  // Resilience tests mostly wait, but their verdicts are inconclusive on an overloaded machine. So what only computes runs
-  // at a lower priority, and most of it at the end, where the Docker tests leave a core idle.
-  [
-    [resilience, processes, docker],
-    [resilienceEndToEnd, podman, desktop, browser, browserOnDocker, inBackground({ ...unitStage, workers: 2 })],
-    staticStages.map(inBackground),
-  ],
+  // Verdicts are inconclusive on an overloaded machine, so what only computes runs at a lower priority.
+  [[resilience], [resilienceEndToEnd, podman], staticStages.map(inBackground)],
+  // An open window draws for as long as its test lasts. Beside the resilience tests, that is four times as long.
+  [[browser, desktop, browserOnDocker], [processes, docker], [inBackground({ ...unitStage, workers: 1 })]],
   // On an overloaded machine, pods do not become ready in time.
   [[kubernetes]],
 ];

@@ -1,4 +1,7 @@
-/** Verdicts on recorded sandbox runs of bench/public-bugs and of real applications: each bug beside its fix. */
+/**
+ * Verdicts on recorded sandbox runs of bench/public-bugs and of real applications: each bug beside its fix.
+ * @module-tag slow
+ */
 import { expect, test } from 'vitest';
 import { reportText } from '#core/compose/resilience/formats/report-text.ts';
 import { retestedWrites, withRetests } from '#core/compose/resilience/result/write-retest.ts';

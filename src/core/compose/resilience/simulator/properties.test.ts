@@ -1,4 +1,7 @@
-/** The verdicts against simulated callers, whose parameters are the truth. */
+/**
+ * The verdicts against simulated callers, whose parameters are the truth.
+ * @module-tag slow
+ */
 import { crc32 } from 'node:zlib';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
