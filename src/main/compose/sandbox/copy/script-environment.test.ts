@@ -7,7 +7,11 @@ import { prepareScripts, scriptEnvironment } from './script-environment.ts';
 
 const root = mkdtempSync(path.join(os.tmpdir(), "orrery it's-"));
 afterAll(() => rmSync(root, { recursive: true }));
-writeFileSync(path.join(root, 'docker'), '#!/bin/sh\nIFS="|"; echo "$*"', { mode: 0o700 });
+writeFileSync(
+  path.join(root, 'docker'),
+  '#!/bin/sh\nIFS="|"; [ "$2" != down ] || set -- "$COMPOSE_PROJECT_NAME" "$COMPOSE_FILE"; echo "$*"',
+  { mode: 0o700 },
+);
 const names = { original: 'shop', copy: 'copy', file: 'copy.json', containers: new Map([['postgres', 'copy-db-1']]) };
 const env = scriptEnvironment(prepareScripts(path.join(root, 'bin'), names), { PATH: root });
 
@@ -22,6 +26,8 @@ test.runIf(process.platform !== 'win32').each([
   ],
   ['docker-compose --project-name=shop logs -f', 'compose|logs|-f'],
   ['docker compose -f tools.yaml -p other up', 'compose|-f|tools.yaml|-p|other|up'],
+  ['export COMPOSE_PROJECT_NAME=shop COMPOSE_FILE=compose.yaml; docker compose down -v', 'copy|copy.json'],
+  ['unset COMPOSE_PROJECT_NAME COMPOSE_FILE; docker-compose down -v', 'copy|copy.json'],
 ])('%s', (command, expected) => {
   expect(execFileSync('/bin/sh', ['-c', command], { env, encoding: 'utf8' }).trim()).toBe(expected);
 });

@@ -20,8 +20,9 @@ const quote = (text: string): string => `'${text.replaceAll("'", String.raw`'\''
 /**
  * The arguments are rotated through "$@", as `sh` has no arrays. `-f` is dropped, because with the user's file `run` and
  * `up` would mount the original's folders. A command for another project stays as it is.
+ * The variables are set again, because a script that loads the project's `.env` replaces them with the original's.
  */
-function wrapper(program: string, folder: string, { original, copy, containers }: ScriptNames): string {
+function wrapper(program: string, folder: string, { original, copy, file, containers }: ScriptNames): string {
   const renames = [...containers].map(
     ([from, to]) => `${quote(from)} | ${quote(from)}:*) word=${quote(to)}\${word#${quote(from)}} ;;`,
   );
@@ -61,6 +62,7 @@ run_on_copy() {
     esac
     set -- "$@" "$word"
   done
+  export COMPOSE_PROJECT_NAME=${quote(copy)} COMPOSE_FILE=${quote(file)}
   exec $program "$@"
 }
 run_on_copy "$@"
