@@ -132,6 +132,11 @@ describe('refusals', () => {
     [{ environment: { URL: 'jdbc:mysql://host.docker.internal/a' } }, 'host.docker.internal'],
     [{ environment: { URL: 'mongodb://db:1,10.1.2.3:2/a' } }, '10.1.2.3'],
     [{ environment: { WORDPRESS_DB_HOST: 'a.example.com:3306' } }, 'a.example.com'],
+    [{ environment: { POSTGRES_SERVER: 'a.example.com' } }, 'a.example.com'],
+    [{ environment: { Default: 'Server=tcp:a.example.com,1433;Initial Catalog=shop' } }, 'a.example.com'],
+    [{ environment: { DSN: 'dbname=shop host=a.example.com' } }, 'a.example.com'],
+    [{ environment: { DSN: 'me:secret@tcp(a.example.com:3306)/shop' } }, 'a.example.com'],
+    [{ environment: { BROKERS: 'db:9092,a.example.com:9092' } }, 'a.example.com'],
     [{ environment: { PGHOST: 'central' }, networks: { outer: null } }, 'a store at central'],
   ])('%j', (web, expected) => {
     const original = originalOf({ services: { web, db: {} }, networks: { outer: { external: true } } });
@@ -151,6 +156,8 @@ describe('refusals', () => {
         E: null,
       },
     },
+    { environment: { A: 'Host=db;Database=shop', B: '--host=a.example.com', C: 'redis://first.last:5432@db' } },
+    { environment: { LISTENERS: 'OUTER://host.docker.internal:9092' }, ports: [{ target: 9092, published: '9092' }] },
     { environment: { SMTP_HOST: 'mail.example.com', API: 'https://api.example.com', DB_HOST: '/tmp/sockets' } },
   ])('none for %j', (web) => {
     const db = { networks: { default: { aliases: ['db.internal'] } } };

@@ -12,7 +12,13 @@ const STORE_PORTS = new Set([
 ]);
 const STORE_URL =
   /\b(?:postgres(?:ql)?|postgis|mysql2?|mariadb|mongodb|rediss?|valkeys?|amqps?|sqlserver|mssql)(?:\+\w+)?:\/\/(?:[^\s/]*@)?([^\s/?;]+)/gi;
-const STORE_HOST_VARIABLE = /(^|_)(DB|DATABASE|PG|POSTGRES(QL)?|MYSQL|MARIADB|MONGO(DB)?|REDIS|VALKEY)_*HOST(NAME)?$/i;
+const STORE_HOST_VARIABLE =
+  /(^|_)(DB|DATABASE|PG|POSTGRES(QL|DB)?|(MY)?SQL|MARIADB|MONGO(DB)?|REDIS|VALKEY|RABBITMQ)_*(HOST(NAME)?|SERVER|ADDR(ESS)?)$/i;
+/** A connection string of .NET, libpq or PDO has both of these. */
+const HOST_SETTING = /\b(?:host|server) *= *(?:tcp:)?([\w.-]+)/gi;
+const DATABASE_SETTING = /\b(?:database|dbname|initial catalog) *=/i;
+/** A user's name and password are followed by `@`. */
+const ADDRESS = /(?<![\w.-])([\w.-]+):(\d+)(?=$|[\s,;/)?"])/g;
 const LOCAL_HOST = /^(localhost|127\.[\d.]+|0\.0\.0\.0|\[?::1?\]?)$/;
 /** Where the host's daemons have their sockets, which a read-only mount does not protect. */
 const SOCKET_FOLDER = /^(\/var)?\/run(\/(?!media\/|desktop\/|secrets\/)|$)|^\/+\.\/pipe\/|\.sock$/;
@@ -70,11 +76,24 @@ function mountRefusals(service: string, mount: DataMount, original: Original): R
     .map(({ name }) => message('resilience.copy.shared-volume', { volume: source, name }));
 }
 
+/** A broker of the project may advertise the host's address, with one of the `published` ports. */
+function storesIn(variable: string, value: string, published: readonly string[]): string[] {
+  if (STORE_HOST_VARIABLE.test(variable) && /^[\w.-]+(:\d+)?$/.test(value)) return [value];
+  return [
+    ...value.matchAll(STORE_URL),
+    ...(DATABASE_SETTING.test(value) ? value.matchAll(HOST_SETTING) : []),
+    ...[...value.matchAll(ADDRESS)].filter(
+      ([, host = '', port = '']) => host.includes('.') && isStorePort(Number(port)) && !published.includes(port),
+    ),
+  ].flatMap(([, list = '']) => list.split(','));
+}
+
 /** The databases outside the project that a service's variables name. Values can be secret, so only hosts are shown. */
 function hostedStores(service: CopiedService, all: readonly CopiedService[], original: Original): ResilienceMessage[] {
   const { model, containers } = service;
   const env = (original.isAsRunning ? containers[0]?.env : model.environment) ?? {};
   const inside = new Set(all.flatMap(namesOf).map((name) => name.toLowerCase()));
+  const published = all.flatMap((one) => one.model.ports?.flatMap((port) => port.published ?? []) ?? []);
   const networks = Object.keys(model.networks ?? {}).map((key) => original.model.networks?.[key]);
   const extraHosts = Array.isArray(model.extra_hosts) ? model.extra_hosts : Object.keys(model.extra_hosts ?? {});
   // A name without a dot means nothing in the project's own networks, unless it is a service's.
@@ -83,9 +102,7 @@ function hostedStores(service: CopiedService, all: readonly CopiedService[], ori
     networks.some((network) => network?.external) ||
     extraHosts.some((entry) => entry.split(/[=:]/)[0]?.toLowerCase() === host);
   return Object.entries(env).flatMap(([variable, value]) => {
-    const isHost = STORE_HOST_VARIABLE.test(variable) && /^[\w.-]+(:\d+)?$/.test(value ?? '');
-    const lists = isHost ? [value] : Array.from((value ?? '').matchAll(STORE_URL), ([, list]) => list);
-    const hosts = lists.flatMap((list) => list?.split(',') ?? []).map((one) => one.replace(/:\d*$/, '').toLowerCase());
+    const hosts = storesIn(variable, value ?? '', published).map((one) => one.replace(/:\d*$/, '').toLowerCase());
     const host = hosts.find(
       (one) => /^[\w.:[\]-]+$/.test(one) && !inside.has(one) && !LOCAL_HOST.test(one) && resolves(one),
     );
