@@ -30,7 +30,7 @@ export type ServiceModel = {
   network_mode?: string;
   extra_hosts?: string[] | Record<string, unknown>;
   links?: string[];
-  depends_on?: Record<string, unknown>;
+  depends_on?: Record<string, { required?: boolean }>;
   healthcheck?: { test?: string[]; disable?: boolean; start_period?: string; start_interval?: string };
   scale?: number;
   deploy?: { replicas?: number };
@@ -61,7 +61,27 @@ export type ComposeModel = {
   services: Record<string, ServiceModel>;
   networks?: Record<string, NetworkModel>;
   volumes?: Record<string, VolumeModel>;
+  secrets?: Record<string, { environment?: string }>;
+  configs?: Record<string, { environment?: string }>;
 };
+
+/** Keeps the named services, and those that they require. */
+export function withServices(model: ComposeModel, names: readonly string[]): ComposeModel {
+  const wanted = new Set(names);
+  for (const name of wanted)
+    for (const [other, { required = true }] of Object.entries(model.services[name]?.depends_on ?? {}))
+      if (required) wanted.add(other);
+  const keep = <Value>(record: Record<string, Value> = {}): Record<string, Value> =>
+    Object.fromEntries(Object.entries(record).filter(([name]) => wanted.has(name)));
+  return {
+    ...model,
+    services: mapValues(keep(model.services), (one) => ({ ...one, depends_on: keep(one.depends_on) })),
+  };
+}
+
+/** Compose resolves these variables only when it creates a container, so the model lacks their values. */
+export const needsVariables = ({ secrets = {}, configs = {} }: ComposeModel): boolean =>
+  [...Object.values(secrets), ...Object.values(configs)].some(({ environment }) => environment);
 
 /** Compose prints `$` as `$$`, so that its output can be read again. */
 export const readModel = (output: readonly string[]): ComposeModel =>

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { DataMount, OriginalContainer } from '../../../shared/services/original.ts';
 import { englishText } from '../../resilience/texts/texts.ts';
-import { modelText, readModel, type ComposeModel, type ServiceModel } from './compose-model.ts';
+import { modelText, readModel, withServices, type ComposeModel, type ServiceModel } from './compose-model.ts';
 import { buildFile, copyFile } from './copy-file.ts';
 import { copyMounts, sourcesToCopy, type CopyVolume } from './layout.ts';
 import { planOf } from './plan.ts';
@@ -263,4 +263,15 @@ test('the copy’s file shares no name with the original, and a build overwrites
   expect(modelText(file)).not.toMatch(/shop|container_name|awslogs|build/);
   expect(file.services['web']?.networks).toEqual({ default: { aliases: ['web'] } });
   expect(JSON.stringify(buildFile(original, parts, new Map([['web', 'copy/web']])).services)).not.toContain('shop');
+});
+
+test('a service of an inactive profile brings the jobs that it requires', () => {
+  const services = {
+    api: { depends_on: { seed: {}, metrics: { required: false } } },
+    migrate: {},
+    seed: { depends_on: { migrate: {} } },
+    metrics: {},
+  };
+  const kept = withServices({ name: 'shop', services }, ['api']).services;
+  expect([Object.keys(kept), kept['api']]).toEqual([['api', 'migrate', 'seed'], { depends_on: { seed: {} } }]);
 });

@@ -5,7 +5,7 @@ import type { ComposeModel, PortEntry, ServiceModel, VolumeEntry } from './compo
 
 /** A project as it was found. */
 export type Original = {
-  /** Has the services of the active profiles, and those that run. */
+  /** Has the services of the active profiles, those that run, and those that they require. */
   model: ComposeModel;
   containers: OriginalContainer[];
   volumes: VolumeFacts[];

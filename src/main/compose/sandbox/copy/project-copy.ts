@@ -1,11 +1,11 @@
 /** One copy of a project: its images, volumes and Compose file, and the original's stop and return. */
 import { randomBytes } from 'node:crypto';
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import type { CopyTimes } from '#protocol/copier.ts';
 import type { ScriptSettings } from '#contract/copy-schema.ts';
 import { imagesToBuild, readConfig } from '#core/compose/project/images.ts';
-import { modelText, type ComposeModel } from '#core/compose/sandbox/copy/compose-model.ts';
+import { modelText, needsVariables, type ComposeModel } from '#core/compose/sandbox/copy/compose-model.ts';
 import { buildFile, copyFile } from '#core/compose/sandbox/copy/copy-file.ts';
 import { isSameSource, type CopyVolume } from '#core/compose/sandbox/copy/layout.ts';
 import { isUp, type CopiedService, type CopyImage } from '#core/compose/sandbox/copy/services.ts';
@@ -88,8 +88,9 @@ export class ProjectCopy {
   }
 
   /** Builds what `up` would build, under names of the copy. */
-  async build({ original, services }: Survey, signal: AbortSignal): Promise<void> {
+  async build({ original, services, place: found }: Survey, signal: AbortSignal): Promise<void> {
     const { target, compose } = this.#context;
+    if (needsVariables(original.model)) this.#copyVariables(found);
     const outdated = imagesToBuild(
       readConfig([JSON.stringify(original.model)]).services,
       await target.docker.builtImages(),
@@ -200,6 +201,16 @@ export class ProjectCopy {
     const file = path.join(this.#record.folder, name);
     writeFileSync(file, modelText(model), { mode: 0o600 });
     return file;
+  }
+
+  /** Compose's own settings are commented out, because they would name the original. */
+  #copyVariables({ folder, envFiles = [] }: Survey['place']): void {
+    const text = (envFiles.length > 0 ? envFiles : ['.env'])
+      .map((file) => path.resolve(folder, file))
+      .flatMap((file) => (existsSync(file) ? readFileSync(file, 'utf8').trimStart() : []))
+      .join('\n')
+      .replaceAll(/^(?=[ \t]*(?:export[ \t]+)?COMPOSE_)/gm, '#');
+    writeFileSync(path.join(this.#record.folder, '.env'), text, { mode: 0o600 });
   }
 
   async #copyVolumes({ sources }: Survey, signal: AbortSignal): Promise<void> {

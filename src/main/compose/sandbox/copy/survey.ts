@@ -4,7 +4,7 @@ import { messageOf, OrreryError } from '#protocol/errors.ts';
 import type { CopyRequest } from '#contract/copy-schema.ts';
 import { missingServiceError, readConfig } from '#core/compose/project/images.ts';
 import { message, type ResilienceMessage } from '#core/compose/resilience/message.ts';
-import { readModel, type ComposeModel } from '#core/compose/sandbox/copy/compose-model.ts';
+import { readModel, withServices, type ComposeModel } from '#core/compose/sandbox/copy/compose-model.ts';
 import { isHarmlessDevice, sourcesToCopy, type CopyVolume, type Source } from '#core/compose/sandbox/copy/layout.ts';
 import { planOf, type CopyPlan } from '#core/compose/sandbox/copy/plan.ts';
 import { isStorePort, refusalsOf } from '#core/compose/sandbox/copy/refusals.ts';
@@ -53,8 +53,7 @@ export async function surveyProject(
   const containers = stopped ?? (resolved.found ? existing : await target.originals.containers(active.name));
   const running = containers.filter(isUp).map(({ service }) => service);
   const all = running.every((service) => service in active.services) ? active : await read(['*']);
-  const wanted = Object.entries(all.services).filter(([name]) => name in active.services || running.includes(name));
-  const model = { ...all, services: Object.fromEntries(wanted) };
+  const model = withServices(all, [...Object.keys(active.services), ...running]);
   const missing = missingServiceError(readConfig([JSON.stringify(model)]), project.asked ?? []);
   if (missing !== null) throw new OrreryError('bad-usage', { reason: missing });
   const [volumes, networks] = await Promise.all([target.originals.volumes(), target.originals.networks()]);
