@@ -2,9 +2,11 @@
 import { z } from 'zod';
 import { isWeaknessKind } from '../claims/claims.ts';
 import {
+  hasLostVerdict,
   isExcluded,
-  isSameCause,
+  isStillCause,
   TRIGGERS,
+  type Cause,
   type WriteCell,
   type WriteRow,
   type WriteWeakness,
@@ -12,7 +14,8 @@ import {
 import { message, type ResilienceMessage } from '../message.ts';
 import { SETUPS, WRITE_FAULTS, type WriteFault } from '../recording/experiment-events.ts';
 import type { ResilienceReport } from '../result/report.ts';
-import { retestedWrites, withRetests, type EarlierWrite } from '../result/write-retest.ts';
+import { groupedByCause } from '../result/write-findings.ts';
+import { retestedWrites, weaknessesOf, withRetests, type EarlierWrite } from '../result/write-retest.ts';
 import type { WeaknessKind } from '../weakness-kind.ts';
 
 const cause = z.object({
@@ -53,6 +56,22 @@ export function writeEntriesOf(rows: readonly WriteRow[]): WriteEntries {
   return Object.fromEntries(judged.map((row) => [row.request, entryOf(row)]));
 }
 
+type Race = Cause & Pick<WriteWeakness, 'requests'>;
+
+const isSameRace = (a: Race, b: Race): boolean =>
+  isStillCause(a, b) && String(a.requests.toSorted()) === String(b.requests.toSorted());
+
+/** A known race of a write covers one with another write only if the two are one finding. */
+function newRacesIn(rows: readonly WriteRow[], earlier: readonly EarlierWrite[]): Race[] {
+  const isKnown = (one: Race): boolean =>
+    one.requests.some((request) =>
+      weaknessesOf(earlier, request).some((old) => isSameRace(one, { requests: [request], ...old })),
+    );
+  return groupedByCause(rows).flatMap((group) =>
+    group.some(isKnown) ? [] : group.filter(({ kind }) => kind === 'race'),
+  );
+}
+
 /** A baseline that was written without a sandbox knows no write, so their weak spots are only listed. */
 export function compareWrites(entries: WriteEntries | undefined, { writes = [], sandbox }: ResilienceReport) {
   const earlier: EarlierWrite[] = Object.entries(entries ?? {}).map(([request, { faults }]) => ({
@@ -61,16 +80,22 @@ export function compareWrites(entries: WriteEntries | undefined, { writes = [], 
   }));
   const result = { compared: 0, excluded: 0, worse: [] as Difference[], added: [] as Difference[] };
   const notCompared: Difference[] = [];
+  const newRaces = newRacesIn(writes, earlier);
   for (const { request, cells } of writes) {
     const before = earlier.find((one) => one.request === request)?.cells ?? [];
     const known = before.flatMap(({ weaknesses }) => weaknesses);
     for (const { fault, weaknesses } of cells.filter(hasVerdict)) {
-      const fresh = weaknesses.filter((one) => !known.some((other) => isSameCause(one, other, true)));
+      const isListed = before.some((cell) => cell.fault === fault);
+      // A write that used to admit its failure under this fault has got worse if it now reports a success.
+      const isKnown = (one: WriteWeakness): boolean =>
+        known.some(
+          (old) => isStillCause(one, old) && (!isListed || old.kind !== 'partial-write' || one.kind === old.kind),
+        );
+      const fresh = weaknesses.filter((one) => !isKnown(one) || newRaces.some((race) => isSameRace(race, one)));
       const [check, kinds] = [
         { edge: request, fault },
         [...new Set(fresh.map(({ kind }) => kind))].toSorted().join(', '),
       ];
-      const isListed = before.some((cell) => cell.fault === fault);
       result.compared += Number(isListed);
       if (kinds !== '' && entries) result.worse.push({ ...check, said: message('resilience.worse.weak', { kinds }) });
       else if (kinds !== '') result.added.push({ ...check, said: message('resilience.baseline.new-kind', { kinds }) });
@@ -86,7 +111,7 @@ export function compareWrites(entries: WriteEntries | undefined, { writes = [], 
       // A narrowed run lacks the other half of a pair.
       const isNarrowed = fault === 'pair' && cell?.state === 'none' && writes.some(isExcluded);
       if ((row && isExcluded(row)) || sandbox?.faults.includes(fault) === false || isNarrowed) result.excluded += 1;
-      else if (cell === undefined || cell.state === 'unclear')
+      else if (cell === undefined || hasLostVerdict(cell))
         notCompared.push({ ...check, said: cell?.said[0] ?? row?.reason ?? message('resilience.write.gone') });
       else if (gone)
         notCompared.push({ ...check, said: message('resilience.write.unconfirmed.places', { names: gone }) });

@@ -120,5 +120,13 @@ export function isSameCause(a: Cause, b: Cause, isSameWrite: boolean): boolean {
   return isSameWrite && a.places.some((place) => b.places.includes(place));
 }
 
+/** For one write in two runs. Whether a table is shared depends on the other writes of each. */
+export const isStillCause = (a: Cause, b: Cause): boolean =>
+  isSameCause({ ...a, isShared: true }, { ...b, isShared: true }, true);
+
+/** A fix may leave no two steps between which a kill could fall. */
+export const hasLostVerdict = ({ state, fault }: WriteCell): boolean =>
+  state === 'unclear' || (state === 'none' && fault !== 'kill');
+
 /** Whether two wrong outcomes of one check say the same. */
 export const isSameSighting = (a: Cause, b: Cause): boolean => a.kind === b.kind && isSameCause(a, b, true);

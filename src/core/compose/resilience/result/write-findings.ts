@@ -152,7 +152,8 @@ const startsAgain = (request: Sighting, job: Sighting): boolean =>
   String([request.requests, request.places]) === String([job.requests, job.places]) &&
   request.differences.every(({ store }) => store !== request.edge.to);
 
-export function writeFindingsOf(rows: readonly WriteRow[] = []): Finding[] {
+/** The weak spots of each finding. */
+export function groupedByCause(rows: readonly WriteRow[]): [Sighting, ...Sighting[]][] {
   const sightings = rows
     .flatMap(({ cells }) => cells.flatMap(({ fault, weaknesses }) => weaknesses.map((one) => ({ ...one, fault }))))
     .map((one, _, all) => ({
@@ -166,7 +167,11 @@ export function writeFindingsOf(rows: readonly WriteRow[] = []): Finding[] {
     if (cause === undefined) causes.push([sighting]);
     else cause.push(sighting);
   }
-  return causes.map((group) => {
+  return causes;
+}
+
+export function writeFindingsOf(rows: readonly WriteRow[] = []): Finding[] {
+  return groupedByCause(rows).map((group) => {
     const [{ kind, places, requests, said, remedy, log, differences, runMs, edge, isShared, isInJob, trigger }] = group;
     const setup = group[0].setup && message(`resilience.write.setup.${group[0].setup}`);
     const unusual = group[0].isUnusual && message('resilience.write.seen.unusual');

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { compareWrites, writeEntriesOf } from '../baseline/write-entries.ts';
 import { at, call, Notes, updated } from '../experiments/experiments.testing.ts';
 import { writeRowsOf } from '../experiments/write-results.ts';
-import type { WriteRow } from '../experiments/write-row.ts';
+import type { WriteRow, WriteWeakness } from '../experiments/write-row.ts';
 import { message } from '../message.ts';
 import type { Setup } from '../recording/experiment-events.ts';
 import type { ResilienceReport } from './report.ts';
@@ -71,4 +71,38 @@ test.each([
 
 test('a finding says how its two requests differ', () => {
   expect(writeFindingsOf(losing('fields'))[0]?.seen).toContainEqual(message('resilience.write.setup.fields'));
+});
+
+/** Replaces each weak spot with these variants of it. */
+const varied = (rows: WriteRow[], ...variants: Partial<WriteWeakness>[]): WriteRow[] =>
+  rows.map((row) => ({
+    ...row,
+    cells: row.cells.map((cell) => ({
+      ...cell,
+      weaknesses: cell.weaknesses.flatMap((one) => variants.map((variant) => ({ ...one, ...variant }))),
+    })),
+  }));
+const second = (rows: WriteRow[]): WriteRow[] =>
+  varied(rows, { requests: ['POST /buy (2)'] }).map((row) => ({ ...row, request: `${row.request} (2)` }));
+const [weak, fine] = [losing('users'), raced(['users'])];
+const [half, hidden] = [varied(cut(price, 9), { kind: 'partial-write' }), cut(price, 9)];
+
+test.each([
+  ['no change', weak, weak, [0, 0, 0]],
+  ['another race of the same finding', weak, losing('users', 'reserve'), [0, 0, 0]],
+  [
+    'a race with a cause of its own',
+    weak,
+    varied(weak, {}, { requests: ['POST /reserve', 'POST /buy'], differences: [] }),
+    [1, 0, 0],
+  ],
+  ['a failure that is now hidden', half, hidden, [1, 0, 0]],
+  ['a failure that is now admitted', hidden, half, [0, 0, 0]],
+  ['a table that has become shared', weak, varied(weak, { isShared: true }), [0, 0, 0]],
+  ['a race that is no longer run', fine, raced([]), [0, 1, 0]],
+  ['a weak spot whose row has got another number', weak, [...fine, ...second(weak)], [1, 0, 0]],
+  ['a fix in one of two rows of a label', [...weak, ...second(weak)], [...fine, ...second(weak)], [0, 0, 1]],
+])('worse, uncompared and fixed checks of a baseline after %s', (_, before, writes, counts) => {
+  const { worse, notCompared, fixed } = compareWrites(writeEntriesOf(before), { writes } as ResilienceReport);
+  expect([worse.length, notCompared.length, fixed.length]).toEqual(counts);
 });

@@ -1,8 +1,10 @@
 /** Compares a sandbox's writes with those of an earlier run: which weak spots are fixed. Pure. */
 import { serviceSubject } from '../edge.ts';
 import {
+  hasLostVerdict,
   isExcluded,
-  isSameCause,
+  isStillCause,
+  withoutNumber,
   type Cause,
   type Conditions,
   type WriteCell,
@@ -41,22 +43,35 @@ function whyNotFixed(
   cell: WriteCell,
   { kind, places, trigger }: Cause,
 ): ResilienceMessage | null {
-  if (cell.state === 'unclear' || (cell.state === 'none' && cell.fault !== 'kill')) return cell.said[0] ?? null;
+  if (hasLostVerdict(cell)) return cell.said[0] ?? null;
   // A lock is no part of the normal outcome, nor need the table of a failed read be.
   if (trigger === 'left-key' || trigger === 'left-row' || trigger === 'fallback') return null;
   const gone = places.filter((place) => ![...changes, ...transient, ...(kind === 'race' ? raced : [])].includes(place));
   return gone.length > 0 ? message('resilience.write.unconfirmed.places', { names: gone.join(', ') }) : null;
 }
 
+export const weaknessesOf = (writes: readonly EarlierWrite[], request: string): Earlier[] =>
+  writes.flatMap((one) => (one.request === request ? one.cells.flatMap(({ weaknesses }) => weaknesses) : []));
+
+/** Rows of one label are numbered in the smoke test's order, so a new step can move a weak spot to another of them. */
+const newInNamesakes = (earlier: readonly EarlierWrite[], rows: readonly WriteRow[], row: WriteRow): Earlier[] =>
+  rows
+    .filter(({ request }) => withoutNumber(request) === withoutNumber(row.request))
+    .flatMap(({ request }) =>
+      weaknessesOf(rows, request).filter(
+        (one) => !weaknessesOf(earlier, request).some((old) => isStillCause(old, one)),
+      ),
+    );
+
 /** Marks the cells with the earlier weak spots that they no longer show. */
 export const withRetests = (earlier: readonly EarlierWrite[], rows: readonly WriteRow[]): WriteRow[] =>
   rows.map((row) => {
-    const shown = row.cells.flatMap(({ weaknesses }) => weaknesses);
+    const shown = [...weaknessesOf([row], row.request), ...newInNamesakes(earlier, rows, row)];
     const before = earlier.flatMap(({ request, cells }) => (request === row.request ? cells : []));
     const cells = row.cells.map((cell) => {
       const retested = before
         .flatMap(({ fault, weaknesses }) => (fault === cell.fault ? weaknesses : []))
-        .filter((cause) => !lacksPartner(rows, cause) && !shown.some((one) => isSameCause(cause, one, true)))
+        .filter((cause) => !lacksPartner(rows, cause) && !shown.some((one) => isStillCause(cause, one)))
         .map((cause) => {
           const { kind, places } = cause;
           const reason =
