@@ -11,7 +11,7 @@ type Offer = ResponseValue & { source: Noted };
 type Part = 'target' | 'header' | 'body';
 
 /** Random enough that an equal text in a request is no coincidence. */
-const DISTINCTIVE = /^(?!https?:|\/[\w/-]*$)(?=.*\d|.{20})\S{12,}$/;
+export const DISTINCTIVE = /^(?!https?:|\/[\w/-]*$)(?=.*\d|.{20})\S{12,}$/;
 const TOKEN_NAME =
   /[cx]srf|nonce|token|challenge|session|form_?(?:key|build)|viewstate|idempoten|version$|^_?rev$|etag|if-match/i;
 const ID_NAME = /(?:id|number|slug|key|code|ref|reference|handle|pk|name|^body)\]?$/i;
@@ -20,6 +20,11 @@ const QUERY_PAIR = /[?&]([^&=]+)=([^&]*)/g;
 /** Rails names the format after the id, as in `/issues/7.json`. */
 const SEGMENT = /(?<=([^/]*))\/(\d+(?=\.[a-z]+$)|[^/]+)/g;
 export const NUMBER_FIELD = /\b(\w+)"?\s*:\s*(\d+)(?=\s*[,})])/g;
+/** Each entry of `"seatIds": [1, 2]`, under the name `seatId`. */
+const LISTED_NUMBER = /\b(?=\d)(?<="(\w+)s"\s*:\s*\[[\d\s,]{0,200})(\d+)(?=\s*[,\]])/g;
+/** The keys of the objects that have just begun, as in `"event": {"connect": {`. */
+const ENCLOSING_KEYS = /"(\w+)"\s*:[\s[]*\{(?:\s*"(\w+)"\s*:[\s[]*\{)?[^{}]*$/;
+const ENCLOSING_LENGTH_MAX = 200;
 
 const inUrl = (value: string): string => encodeURIComponent(value.toWellFormed());
 const inJson = (value: string): string => toByteString(JSON.stringify(value).slice(1, -1));
@@ -60,6 +65,16 @@ function mayCarry(offer: Offer, slots: readonly Omit<BodyField, 'start'>[]): boo
 /** A later record's `user_id` only refers to the user, whose own `id` comes from the step that created it. */
 const referenceRank = (offer: Offer): number => Math.sign(stemsOf(nameOf(offer)).length);
 
+/** Whether the step has created a row with this id. Later responses only mention it. */
+export const hasCreated = ({ records }: Noted, value: string): boolean =>
+  records?.created.some(({ id }) => id === value) === true;
+
+/** In `{"event": {"id": 1}}`, the enclosing key says whose id it is. */
+function namesOf({ name, start }: BodyField, text: string): string[] {
+  const before = /^_?id$/i.test(name) ? text.slice(Math.max(0, start - ENCLOSING_LENGTH_MAX), start) : '';
+  return [name, ...(ENCLOSING_KEYS.exec(before)?.slice(1).filter(Boolean) ?? [])];
+}
+
 /** Whether the request has stored the slot in a foreign key to a row of `source`, as an `author` is a row of `POST /users`. */
 const refersTo = ({ records }: Noted, slot: BodyField, source: Noted): boolean =>
   (records?.referenced ?? []).some(
@@ -73,7 +88,9 @@ const refersTo = ({ records }: Noted, slot: BodyField, source: Noted): boolean =
 function affinity(offer: Offer, slot: BodyField, isSegment: boolean, request: Noted): number {
   const { source, path, value, isLink } = offer;
   if (slot.name === nameOf(offer) && TOKEN_NAME.test(slot.name)) return 3;
-  const isId = isLink ? /\d/.test(value) : ID_NAME.test(nameOf(offer));
+  const isId = isLink
+    ? /\d/.test(value)
+    : ID_NAME.test(nameOf(offer)) || (referenceRank(offer) === 0 && hasCreated(source, value));
   if (source.kind !== 'write' || !isId) return 0;
   const segments = pathOf(source.captured).split('/').filter(Boolean);
   const owner = path.map(stemsOf).findLast((stems) => stems.length > 0);
@@ -91,7 +108,12 @@ function affinity(offer: Offer, slot: BodyField, isSegment: boolean, request: No
 export const slotsIn = (request: Captured): Record<'segments' | 'query' | 'fields', BodyField[]> => ({
   segments: fieldsMatching(pathOf(request), SEGMENT),
   query: fieldsMatching(request.target, QUERY_PAIR),
-  fields: [...fieldsIn(request), ...(/^\s*[[{]/.test(request.body) ? fieldsMatching(request.body, NUMBER_FIELD) : [])],
+  fields: [
+    ...fieldsIn(request),
+    ...(/^\s*[[{]/.test(request.body) ? [NUMBER_FIELD, LISTED_NUMBER] : []).flatMap((pattern) =>
+      fieldsMatching(request.body, pattern),
+    ),
+  ],
 });
 
 /** `earlier` are the requests before it, oldest first. Values are carried only from those that `mayRepeat`. */
@@ -113,7 +135,11 @@ export function templateOf(request: Noted, earlier: readonly Noted[], mayRepeat:
     !textsOf(source.captured).some((text) => text.includes(value));
   const distinctive = offers
     .filter((offer) => DISTINCTIVE.test(offer.value) && mayRepeat(offer.source) && isIssued(offer))
-    .toSorted((a, b) => b.value.length - a.value.length);
+    .toSorted(
+      (a, b) =>
+        b.value.length - a.value.length ||
+        Number(hasCreated(b.source, b.value)) - Number(hasCreated(a.source, a.value)),
+    );
   const withTokens = (text: string, part: Part): string =>
     distinctive.reduce((result, offer) => {
       const encode = encodingsIn(part, text).find((one) => result.includes(one(offer.value)));
@@ -125,7 +151,9 @@ export function templateOf(request: Noted, earlier: readonly Noted[], mayRepeat:
       text,
       [...fields, ...segments].filter(({ value }) => byValue.has(value)),
       (slot) => {
-        const scoreOf = (offer: Offer): number => affinity(offer, slot, segments.includes(slot), request);
+        const names = namesOf(slot, text);
+        const scoreOf = (offer: Offer): number =>
+          Math.max(...names.map((name) => affinity(offer, { ...slot, name }, segments.includes(slot), request)));
         const [best] = (byValue.get(slot.value) ?? []).toSorted(
           (a, b) => scoreOf(b) - scoreOf(a) || a.path.length - b.path.length || referenceRank(a) - referenceRank(b),
         );

@@ -18,6 +18,19 @@ test.each([
   ],
   ['a key of the same name', '/ {"sku":"nut"}', '[{"sku":"bolt"},{"sku":"nut"}]', ['/ {"sku":"bolt"}']],
   ['no value that would need escaping', '/ {"sku":"nut"}', '[{"sku":"a\\"&b"},{"sku":"nut"}]', []],
+  [
+    'a long id under any name',
+    '/ {"product":"cm4x7k2p90001"}',
+    '[{"_id":"cm4x7k2p90001"},{"_id":"cm4x7k2p90002"}]',
+    ['/ {"product":"cm4x7k2p90002"}'],
+  ],
+  [
+    'a menu of long ids',
+    '/ p=cm4x7k2p90001',
+    '<select name=p><option value=cm4x7k2p90001><option value=cm4x7k2p90002>',
+    ['/ p=cm4x7k2p90002'],
+  ],
+  ['the neighbour of a listed id', '/ {"seatIds":[4],"sizes":[4]}', '', ['/ {"seatIds":[3],"sizes":[4]}']],
   ['a menu of records', '/ course=4&language=de', MENUS, ['/ course=9&language=de']],
   [
     'the neighbours of seeded ids',

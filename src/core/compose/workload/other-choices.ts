@@ -1,7 +1,7 @@
 /** Lets a request name another record that exists already, such as the next product of the seed data, or another line of an order. Pure. */
 import { isKeyName } from '#protocol/store-reading.ts';
 import { isIdField, replaceFields, type BodyField } from './body-fields.ts';
-import { slotsIn } from './carried-values.ts';
+import { DISTINCTIVE, slotsIn } from './carried-values.ts';
 import { parseJson } from './json-text.ts';
 import type { Captured } from './learned-requests.ts';
 
@@ -35,9 +35,9 @@ const menusIn = (page: string): Choices[] =>
     .slice(1)
     .map((menu) => ({
       name: /^[^>]*\sname=["']?([^"'\s>]+)/i.exec(menu)?.[1] ?? '',
-      values: [...menu.matchAll(/<option\b[^<>]*\svalue=["']?([\da-f-]+)["'\s>]/gi)]
+      values: [...menu.matchAll(/<option\b[^<>]*\svalue=["']?([\w-]+)["'\s>]/gi)]
         .map(([, value = '']) => value)
-        .filter((value) => /\d/.test(value)),
+        .filter((value) => /^(?=.*\d)[\da-f-]+$/i.test(value) || DISTINCTIVE.test(value)),
     }));
 
 /** Neighbours in a list often belong together, so its far end is tried too. */
@@ -58,7 +58,7 @@ export function otherChoices(request: Captured, earlier: readonly Captured[]): C
   const { segments, query, fields } = slotsIn(request);
   const vary = (part: 'target' | 'body', slots: BodyField[], areIds = false): Captured[][] =>
     slots.map((slot) =>
-      alternativesOf(slot, areIds || isIdField(slot.name), lists).map((other) => ({
+      alternativesOf(slot, areIds || isIdField(slot.name) || DISTINCTIVE.test(slot.value), lists).map((other) => ({
         ...request,
         [part]: replaceFields(request[part], [slot], () => other),
       })),

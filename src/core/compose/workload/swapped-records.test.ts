@@ -25,3 +25,12 @@ test.each([
 ])('%s with %s', (target, body, expected) => {
   expect(swappedRecords(captured(target, body), EARLIER).map((one) => `${one.target} ${one.body}`)).toEqual(expected);
 });
+
+test.each(['{"folderId":#}', '#', '{"code":0,"data":#}'])('knows the id in %s by the new row', (response) => {
+  const earlier = ['9', '10'].map((id) => ({
+    ...creating('POST /folders', 0),
+    captured: captured('/', '{}', response.replace('#', id)),
+    records: { created: [{ place: 'db: folders', id }], referenced: [] },
+  }));
+  expect(swappedRecords(captured('/move/9/10', ''), earlier)).toMatchObject([{ target: '/move/10/9' }]);
+});

@@ -1,16 +1,17 @@
 /** Lets two records of one kind change places in a request, such as the two accounts of a transfer. Pure. */
 import { fieldsMatching, replaceFields, type BodyField } from './body-fields.ts';
-import { NUMBER_FIELD } from './carried-values.ts';
+import { hasCreated, NUMBER_FIELD } from './carried-values.ts';
 import { fieldsIn, type Captured, type Noted } from './learned-requests.ts';
 import { valuesIn } from './response-values.ts';
 
 const OWN_ID = /^(?:_?id|uuid)$/i;
 const IN_TARGET = /([/=])([^/?&=]+)/g;
 
-const idOf = ({ captured }: Noted): string | undefined =>
-  valuesIn(captured.response)
-    .filter(({ path }) => path[0] === 'body' && OWN_ID.test(path.at(-1) ?? ''))
-    .toSorted((a, b) => a.path.length - b.path.length)[0]?.value;
+function idOf(step: Noted): string | undefined {
+  const values = valuesIn(step.captured.response).toSorted((a, b) => a.path.length - b.path.length);
+  const named = values.find(({ path }) => path[0] === 'body' && OWN_ID.test(path.at(-1) ?? ''));
+  return (named ?? values.find(({ value }) => hasCreated(step, value)))?.value;
+}
 
 /** A field's name tells a record's role, as in `parentId`, so only the values show its kind. `earlier` are the requests before it. */
 export function swappedRecords(request: Captured, earlier: readonly Noted[]): Captured[] {

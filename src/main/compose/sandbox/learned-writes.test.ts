@@ -32,6 +32,7 @@ test('a word that the label masks tells two writes apart, and an id does not', (
     'POST web:80/accounts/*',
     'POST web:80/accounts/* (2)',
   ]);
+  expect(rowsAt('/Accounts/Deposit', '/Accounts/Refund')).toHaveLength(2);
   expect(rowsAt('/accounts/7', '/accounts/f3a9c1')).toHaveLength(1);
 });
 

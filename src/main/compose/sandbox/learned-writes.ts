@@ -108,7 +108,7 @@ const addressIn = (captured: Captured | null): string | null => captured && addr
 
 /** A label masks what may be a name or a secret, as in `/accounts/deposit`. */
 const wordsOf = ({ captured }: Step): string =>
-  String(captured && pathOf(captured).match(/(?<=\/)[a-z][a-zA-Z_-]*(?=\/|$)/g));
+  String(captured && pathOf(captured).match(/(?<=\/)[A-Z]?[a-z][a-zA-Z_-]*(?=\/|$)/g));
 
 /**
  * One form may create a page and edit it. The two differ in whether they add a row to its table, or remove one. One route may pay an order

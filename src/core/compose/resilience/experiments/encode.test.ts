@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { RowChange } from '#protocol/store-changes.ts';
 import { differencesOf, isOtherState } from './differences.ts';
-import { Values } from './encode.ts';
+import { isNamedAfter, Values } from './encode.ts';
 import { inserted, updated } from './experiments.testing.ts';
 
 function compare(expected: RowChange[], seen: RowChange[]) {
@@ -35,4 +35,14 @@ test('an account that holds its own token is no session', () => {
   const token = 'abcdefghijklmnopqrstuvwxyz';
   const rows = [inserted('sessions', { id: 1, token }), inserted('users', { id: 1, token, password_digest: 'x' })];
   expect(new Values().encode(rows, { issued: [token] }).map(({ isSession }) => isSession)).toEqual([true, undefined]);
+});
+
+test.each([
+  ['team_id', 'public.teams', true],
+  ['companyId', 'Companies', true],
+  ['post', 'posts', true],
+  ['_id', 'posts', false],
+  ['cityId', 'citizens', false],
+])('whether %s is named after %s', (column, table, expected) => {
+  expect(isNamedAfter(column, table)).toBe(expected);
 });

@@ -56,6 +56,11 @@ function withRenewedTimes(rows: readonly RowChange[]): RowChange[] {
 
 /** Equal for a column and its field, as for `is_open` and `isOpen`. */
 export const lettersOf = (name: string): string => name.replaceAll('_', '').toLowerCase();
+/** Whether the column is named after the table, as `company_id` and `company` are after `companies`. */
+export function isNamedAfter(column: string, table: string): boolean {
+  const stem = lettersOf(column).replace(/id$/, '');
+  return stem !== '' && [stem, stem.replace(/y$/, 'ies')].some((name) => lettersOf(table).includes(name));
+}
 export const tableOf = ({ command }: Pick<ExperimentCall, 'command'>): string => command?.split(' ').at(-1) ?? '';
 export const placeOf = ({ store, table }: Pick<Change, 'store' | 'table'>): string => `${store}: ${table}`;
 export const placeUsedBy = (call: ExperimentCall): string => placeOf({ store: call.to, table: tableOf(call) });

@@ -1,7 +1,7 @@
 /** Chooses the pairs of different writes that are run at once, and names those that could not be. Pure. */
 import { isKeyName } from '#protocol/store-reading.ts';
 import type { Change, ExperimentCall } from '../recording/experiment-events.ts';
-import { placeOf, sharedRowsOf, tableOf } from './encode.ts';
+import { isNamedAfter, placeOf, sharedRowsOf, tableOf } from './encode.ts';
 import type { Experiments, Recorded } from './experiments.ts';
 import { callKey } from './normal-outcome.ts';
 import { isInsert, isRace, uses } from './points.ts';
@@ -28,13 +28,14 @@ function footprintsOf(experiments: Experiments, writes: readonly number[]): Foot
 
 /** How many of the rows that `remover` deletes the write stores a reference to, after it has looked at their table. */
 function orphanedBy({ changes, calls }: Footprint, remover: Footprint): number {
-  const references = new Set(
-    changes.flatMap(({ cells }) =>
-      Object.entries(cells).flatMap(([name, { to }]) => (isKeyName(name) && !/^_?id$/i.test(name) ? to : [])),
-    ),
+  const stored = Map.groupBy(
+    changes.flatMap(({ cells }) => Object.entries(cells)),
+    ([, { to }]) => to,
   );
+  const isReferred = (key: number, table: string): boolean =>
+    (stored.get(key) ?? []).some(([name]) => (isKeyName(name) && !/^_?id$/i.test(name)) || isNamedAfter(name, table));
   return remover.changes.filter(
-    ({ op, key, table }) => op === 'delete' && references.has(key) && calls.some((call) => uses(call, table)),
+    ({ op, key, table }) => op === 'delete' && isReferred(key, table) && calls.some((call) => uses(call, table)),
   ).length;
 }
 

@@ -3,7 +3,7 @@ import type { Addition, Row, RowChange, TrackedTable } from '#protocol/store-cha
 import { isKeyName } from '#protocol/store-reading.ts';
 import type { Experiment } from '../recording/experiment-events.ts';
 import { differencesOf } from './differences.ts';
-import { lettersOf, placeOf } from './encode.ts';
+import { isNamedAfter, placeOf } from './encode.ts';
 import { isSurplus } from './judge.ts';
 import { ITEMS_MAX, REPEATS_MAX } from './limits.ts';
 import type { NormalOutcome } from './normal-outcome.ts';
@@ -39,10 +39,9 @@ function referredBy(sources: RowChange[], rows: readonly RowChange[], tables: re
         ]
           .filter(({ length }) => length === 1)
           .flat();
-      const [parent, stem] = [referencesOf(tables, source)[name], lettersOf(name).replace(/id$/, '')];
+      const parent = referencesOf(tables, source)[name];
       return same.filter(
-        ({ table, key, after }) =>
-          after?.[key.join()] === value && (table === parent || (stem !== '' && lettersOf(table).includes(stem))),
+        ({ table, key, after }) => after?.[key.join()] === value && (table === parent || isNamedAfter(name, table)),
       );
     }),
   );
