@@ -13,6 +13,7 @@ import { guestbookRoutes } from './guestbook.mjs';
 import { kioskRoutes } from './kiosk.mjs';
 import { ledgerRoutes } from './ledger.mjs';
 import { officeRoutes } from './office.mjs';
+import { printshopRoutes } from './printshop.mjs';
 import { salonRoutes } from './salon.mjs';
 import { shelfRoutes } from './shelf.mjs';
 import { studioRoutes } from './studio.mjs';
@@ -63,6 +64,7 @@ const routes = {
   ...bankRoutes,
   ...clinicRoutes,
   ...dinerRoutes,
+  ...printshopRoutes,
   ...salonRoutes,
   ...guestbookRoutes,
   ...forumRoutes,

@@ -29,6 +29,11 @@ services:
     profiles: [wiki]
     entrypoint: ['/usr/local/bin/node', '/market/janitor.mjs']
     depends_on: { db: { condition: service_healthy } }
+  printer:
+    <<: *node
+    profiles: [printshop]
+    entrypoint: ['/usr/local/bin/node', '/market/printer.mjs']
+    depends_on: { db: { condition: service_healthy } }
   files:
     <<: *node
     profiles: [market, studio, files]
@@ -56,7 +61,7 @@ services:
     depends_on: { db: { condition: service_healthy } }
   redis:
     <<: *db
-    profiles: [studio]
+    profiles: [studio, printshop]
     entrypoint: ['/usr/bin/redis-server', '--protected-mode', 'no', '--save', '']
     environment: {}
     healthcheck: { disable: true }

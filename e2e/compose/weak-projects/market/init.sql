@@ -171,3 +171,4 @@ create sequence salon_stamps;
 create table salon_chairs (id serial primary key, guest text);
 insert into salon_chairs default values;
 create table salon_messages (id serial primary key);
+create table prints (id serial primary key, status text default 'pending', due_at timestamptz default now() + '2 s');

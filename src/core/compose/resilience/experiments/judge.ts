@@ -194,7 +194,7 @@ export function judgeSingle(normal: NormalOutcome, experiment: Experiment): Judg
     };
   }
   // A row in another state than usual, such as an unpaid order, records the failure honestly.
-  const isHonest = differences.some(isOtherState) && !keepsAmount(experiment, kept, differences);
+  const isHonest = differences.some(isOtherState) && !keepsAmount(experiment, unserved, kept, differences);
   const isClean = kept.every((change) => isWithdrawn(change, expected.changes));
   if (isClean && lastingCallIn(normal, experiment)) return { kind: 'partial-write', differences, remarks };
   if (isClean || isHonest) return { kind: null, differences: [], remarks };

@@ -25,3 +25,16 @@ describe.each([
     );
   });
 });
+
+test.each([
+  ['has taken an amount, and not queued its job', [DEBIT], call('LPUSH', { to: 'redis' }), 'partial-write'],
+  ['has taken nothing', [], call('LPUSH', { to: 'redis' }), null],
+  ['has not reached the provider that calls back', [DEBIT], call('POST /pay', { to: 'bank', isHttp: true }), null],
+])('only a job ends the first state of a failed request that %s', (_, moved, handover, kind) => {
+  const rowsIn = (status: string) => [...moved, inserted('orders', { id: 1, status })];
+  const notes = new Notes([{ request: 'POST /', appended: [] }]);
+  notes.learn(0, { rows: rowsIn('done'), calls: [BEGIN, handover, { ...END, from: 'worker', isJob: true }] });
+  const seen = { rows: rowsIn('open'), calls: [BEGIN, { ...handover, isUnserved: true as const }], statuses: [500] };
+  const cut = notes.run({ write: 0, sent: [0], action: at('cut-before', handover) }, seen);
+  expect(notes.experiments.judge(cut).kind).toBe(kind);
+});

@@ -2,15 +2,16 @@
 import type { Change, Experiment } from '../recording/experiment-events.ts';
 import { columnOf, isOtherState, type Difference } from './differences.ts';
 import { placeOf, placeUsedBy } from './encode.ts';
-import { isWrite } from './normal-outcome.ts';
+import { isWrite, type UsualCall } from './normal-outcome.ts';
 import { callsAfterFault } from './points.ts';
 
 /**
  * Whether the failed request has `kept` one half of a transfer, or has given up after its fault and left a number lowered.
- * An order that stays in its first state may hold a reservation.
+ * An order that stays in its first state may hold a reservation, unless only a job moves it on, and that job was never queued.
  */
 export function keepsAmount(
   experiment: Experiment,
+  unserved: readonly UsualCall[],
   kept: readonly Change[],
   differences: readonly Difference[],
 ): boolean {
@@ -18,6 +19,9 @@ export function keepsAmount(
   const hasGivenUp = callsAfterFault(experiment).some(
     (call) => isWrite(call) && !call.isUnserved && !call.isJob && records.includes(placeUsedBy(call)),
   );
+  const { job = [], request = [] } = Object.groupBy(unserved, ({ isJob }) => (isJob ? 'job' : 'request'));
+  const movesOn = (call: UsualCall): boolean => records.includes(placeUsedBy(call));
+  const hasLostJob = job.some(movesOn) && request.length > 0 && !request.some((call) => call.isHttp || movesOn(call));
   const lacks = (column: string, by: number): boolean =>
     differences.some(
       (one) =>
@@ -29,6 +33,8 @@ export function keepsAmount(
   return kept
     .filter((row) => !records.includes(placeOf(row)))
     .some((row) =>
-      Object.entries(row.cells).some(([name, { by = 0 }]) => (hasGivenUp && by < 0) || lacks(columnOf(row, name), -by)),
+      Object.entries(row.cells).some(
+        ([name, { by = 0 }]) => ((hasGivenUp || hasLostJob) && by < 0) || lacks(columnOf(row, name), -by),
+      ),
     );
 }

@@ -1,8 +1,8 @@
 /** Chooses the calls of a write at which its services are killed. Pure. */
 import type { Action } from '../recording/experiment-events.ts';
-import { tableOf } from './encode.ts';
+import { placeOf, placeUsedBy, tableOf } from './encode.ts';
 import type { NormalOutcome, UsualCall } from './normal-outcome.ts';
-import { at, createsKey, matters, setsExpiry, unitsOf, type Unit } from './points.ts';
+import { at, createsKey, isTried, matters, setsExpiry, unitsOf, type Unit } from './points.ts';
 
 /** An outbox, a broker, and the first place of the job itself. */
 const RELAYED_PLACES_MAX = 3;
@@ -18,10 +18,23 @@ function keyEndOf(normal: NormalOutcome): Unit | undefined {
   return units.find(({ last }, index) => created >= 0 && index > created && (setsExpiry(last) || releases(last)));
 }
 
+/** The last of a job's steps that updates a table again. The step before it may keep a second attempt away from the row. */
+function resultOfClaim({ effect }: NormalOutcome, units: readonly Unit[]): Unit | undefined {
+  const updatesIn = ({ calls }: Unit): string[] =>
+    calls
+      .filter(({ command }) => /^(?:update|findAndModify) /i.test(command ?? ''))
+      .map(placeUsedBy)
+      .filter((place) => effect.some((row) => placeOf(row) === place));
+  const updates = units.filter(({ last }) => isTried(last)).map((unit) => ({ unit, places: updatesIn(unit) }));
+  return updates.findLast(({ places }, index) =>
+    updates.slice(0, index).some((earlier) => earlier.places.some((place) => places.includes(place))),
+  )?.unit;
+}
+
 /**
  * A restart takes seconds, so a service is killed only at a few calls: after the request's first step, which may take a lock,
- * after its first one that stays, before it ends a key, before its job's first write, and before the job is acknowledged.
- * That is the first call to its queue after its work; later ones wait for the next job. A worker may first relay the job from
+ * after its first one that stays, before it ends a key, before its job's first write, between that job's claim of a row and its result,
+ * and before the job is acknowledged. That is the first call to its queue after its work; later ones wait for the next job. A worker may first relay the job from
  * an outbox to a queue, so it is then also killed before it writes to the next places.
  */
 export function killsOf(normal: NormalOutcome, canKill: (service: string) => boolean): Action[] {
@@ -51,6 +64,7 @@ export function killsOf(normal: NormalOutcome, canKill: (service: string) => boo
     keyEndOf(normal),
     ...byService(job).flatMap((own) => [
       ...firstWorkOf(own),
+      resultOfClaim(normal, own),
       (own.some(isWork) && own[own.findLastIndex(isWork) + 1]) || own.at(-1),
     ]),
   ];

@@ -66,6 +66,10 @@ const backgroundTablesIn = ({ background }: Setting, calls: readonly ExperimentC
     return table === undefined || isOwn ? [] : placeOf({ store: to, table });
   });
 
+/** A job from elsewhere may only keep a count or a cache in Redis, which does not make that a queue. */
+const mayMoveJob = ({ isBlocking, command }: ExperimentCall): boolean =>
+  isBlocking === true || command === null || /^(?:EVAL|FCALL|X)|PUSH|POP|MOVE|^(?:[LZ]REM|ZADD)$/.test(command);
+
 /** A stock or a count in the Redis of a queue. The queue's own numbers only rise, in its scripts or in its workers. */
 function isOwnNumber({ store, cells }: Change, calls: readonly ExperimentCall[]): boolean {
   const writes = calls.filter((call) => call.to === store && isWrite(call));
@@ -102,7 +106,8 @@ export class NormalOutcome {
   readonly #stamps: Stamps;
   readonly #background: Set<string>;
   readonly #queues: Set<string>;
-  readonly #numbers: Change[];
+  /** What it keeps beside a queue's keys: a number, or what reads show of a key that expires. */
+  readonly #besideQueue: Change[];
   readonly #isIgnored: ReturnType<typeof destinationFilter>;
 
   /** `idle` are the experiments that sent nothing, and `inTurn` sent the write twice. Later `repeats` reveal more of what varies, such as a minute. */
@@ -111,7 +116,9 @@ export class NormalOutcome {
     this.#isIgnored = destinationFilter(setting.ignored);
     const [first, second = first] = repeats;
     const background = [...setting.background, ...idle.flatMap(({ calls }) => calls.filter(isWrite))];
-    const jobs = repeats.flatMap(({ calls }) => calls.filter((call) => call.isJob && isWrite(call)));
+    const jobs = repeats.flatMap(({ calls }) =>
+      calls.filter((call) => call.isJob && isWrite(call) && mayMoveJob(call)),
+    );
     this.#queues = new Set([...background, ...jobs].map(({ to }) => to).filter((to) => setting.keyStores.includes(to)));
     this.#background = new Set(idle.flatMap(({ changes }) => changes.flatMap(backgroundKeys)));
     this.#interchangeable = new Interchangeable(repeats.map(({ changes }) => changes));
@@ -144,7 +151,9 @@ export class NormalOutcome {
     this.#stamps = new Stamps(setting, [one, two], this.#volatile, this.calls);
     for (const column of this.#volatile) if (this.#stamps.has(column)) this.#volatile.delete(column);
     this.effect = this.compared(two);
-    this.#numbers = this.effect.filter((row) => this.isQueue(row.store) && isOwnNumber(row, this.calls));
+    this.#besideQueue = this.effect.filter(
+      (row) => this.isQueue(row.store) && (second?.shown || isOwnNumber(row, this.calls)),
+    );
     const doubled = differencesOf(this.effect, this.compared(inTurn?.changes ?? two));
     const grown = new Set(doubled.filter(({ column }) => column === undefined).map(placeOf));
     this.counters = new Set(
@@ -168,12 +177,12 @@ export class NormalOutcome {
   }
 
   isInQueue(row: Pick<Change, 'store' | 'table'>): boolean {
-    return this.isQueue(row.store) && !this.#numbers.some((one) => placeOf(one) === placeOf(row));
+    return this.isQueue(row.store) && !this.#besideQueue.some((one) => placeOf(one) === placeOf(row));
   }
 
-  /** Whether the request writes to a queue's store, in which it also keeps a number of its own. */
-  mayMoveNumber({ to, isJob }: ExperimentCall): boolean {
-    return !isJob && this.#numbers.some(({ store }) => store === to);
+  /** Whether the request writes to a queue's store, in which it also keeps data of its own. */
+  mayWriteBesideQueue({ to, isJob }: ExperimentCall): boolean {
+    return !isJob && this.#besideQueue.some(({ store }) => store === to);
   }
 
   /** Whether the call goes to a key store, or to a table of sessions or of a cache. */

@@ -148,7 +148,7 @@ export function messageInDoubt(normal: NormalOutcome, experiment: Experiment): U
 export function matters(normal: NormalOutcome, { calls, last }: Unit): boolean {
   const { effect, touched, setting } = normal;
   if (!setting.stores.includes(last.to)) return normal.isUnreadable(last.to);
-  if (normal.isQueue(last.to)) return hasJobs(normal) || normal.mayMoveNumber(last);
+  if (normal.isQueue(last.to)) return hasJobs(normal) || normal.mayWriteBesideQueue(last);
   // Reads cannot say in which store the outcome lies that they stand for.
   if (normal.repeats[1]?.shown && calls.some((call) => normal.mayExpire(call))) return true;
   const isTouch = (call: UsualCall): boolean => endsTransaction(call) || touched.has(tableOf(call));
@@ -222,7 +222,7 @@ export function holdsOf(normal: NormalOutcome, other = normal): Action[] {
     );
   };
   return unitsOf(normal)
-    .filter((unit) => matters(normal, unit) && (!normal.isQueue(unit.last.to) || normal.mayMoveNumber(unit.last)))
+    .filter((unit) => matters(normal, unit) && (!normal.isQueue(unit.last.to) || normal.mayWriteBesideQueue(unit.last)))
     .filter((unit, index) => index === 0 || !isIndependent(unit))
     .flatMap((unit) => {
       const { calls, last } = unit;

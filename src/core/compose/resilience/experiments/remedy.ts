@@ -1,13 +1,13 @@
 /** Chooses the advice for a wrong outcome. Pure. */
 import type { Experiment } from '../recording/experiment-events.ts';
 import { isOtherState } from './differences.ts';
-import { sharedRowsOf, tableOf } from './encode.ts';
+import { placeOf, placeUsedBy, sharedRowsOf, tableOf } from './encode.ts';
 import type { Experiments } from './experiments.ts';
 import { goesOnWithoutRead } from './failed-reads.ts';
 import { isSurplus, unservedIn } from './judge.ts';
 import { lastingCallIn } from './lasting-calls.ts';
 import { callKey, isWrite, type NormalOutcome } from './normal-outcome.ts';
-import { endsTransaction, hasJobs, isRace } from './points.ts';
+import { endsTransaction, hasJobs, isFaulted, isRace, unitsOf } from './points.ts';
 import type { Cause, WriteWeakness } from './write-row.ts';
 
 type Sighting = Pick<WriteWeakness, keyof Cause | 'requests' | 'differences'>;
@@ -60,6 +60,16 @@ function leavesOrphan(experiments: Experiments, { sent }: Experiment, difference
   );
 }
 
+/** Whether a row stays in another state, and the job has committed a change of its table before the fault. */
+function leavesClaim(normal: NormalOutcome, experiment: Experiment, differences: Sighting['differences']): boolean {
+  const stuck = differences.filter(isOtherState).map(placeOf);
+  const faulted = normal.calls.findIndex((call) => isFaulted(experiment, call));
+  return unitsOf(normal).some(
+    ({ calls, last }) =>
+      last.isJob && normal.calls.indexOf(last) < faulted && calls.some((call) => stuck.includes(placeUsedBy(call))),
+  );
+}
+
 function raceRemedyOf(experiments: Experiments, experiment: Experiment, { requests, differences }: Sighting): string {
   const { write, sent, action } = experiment;
   const normal = experiments.normalOf(write);
@@ -105,7 +115,12 @@ export function remedyOf(experiments: Experiments, experiment: Experiment, sight
   if (kind === 'repeated-write') return !action || (sent.length > 1 && !isRace(experiment)) ? 'delivery' : 'retry';
   const isInMemoryOf = (service?: string): boolean =>
     normal.calls.some(({ from, isJob }) => !isJob && from === service) && !storesJob(experiments, write, service);
-  if (isInJob) return isInMemoryOf(action?.point.from) ? 'afterwards' : 'job';
+  if (isInJob)
+    return isInMemoryOf(action?.point.from)
+      ? 'afterwards'
+      : leavesClaim(normal, experiment, differences)
+        ? 'claim'
+        : 'job';
   const unserved = unservedIn(normal, experiment);
   if (unserved.every((call) => call.isJob) && isInMemoryOf(unserved[0]?.from)) return 'afterwards';
   // The failed delivery was remembered, so the next one was ignored.
@@ -114,9 +129,9 @@ export function remedyOf(experiments: Experiments, experiment: Experiment, sight
   if (lasting && normal.compared(experiment.changes).every((row) => normal.isInQueue(row)))
     return lasting === 'created' ? 'pending' : lasting;
   if (kind === 'partial-write' && missesOnlyDoubt(experiments, experiment)) return 'doubt';
-  if (differences.some(isOtherState) && kind === 'partial-write') return 'amount';
   const skipped = unserved.filter(({ isJob }) => !isJob);
   if (hasJobs(normal) && skipped.length > 0 && skipped.every(({ to }) => normal.isQueue(to))) return 'outbox';
+  if (differences.some(isOtherState) && kind === 'partial-write') return 'amount';
   const writers = normal.calls.filter(
     (call) => isWrite(call) && !call.isJob && normal.effect.some(({ table }) => table === tableOf(call)),
   );

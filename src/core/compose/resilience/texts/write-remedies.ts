@@ -88,6 +88,11 @@ export const writeRemedies: Record<ResilienceMessage['text'], Text> = {
     'L’autre service a agi sans que rien ne l’enregistre, et une nouvelle tentative agit de nouveau. Validez une ligne en attente avant l’appel, et envoyez son id comme Idempotency-Key.',
     'El otro servicio ha actuado y nada lo registra, así que un reintento actúa de nuevo. Confirme una fila pendiente antes de la llamada, y envíe su id como Idempotency-Key.',
   ],
+  'resilience.write.fix.claim': [
+    'The job has marked its row as begun, and nothing ends that. Retry the job from a durable queue, and let it take over a row that is not done.',
+    'La tâche a marqué sa ligne comme commencée, et rien n’y met fin. Relancez-la depuis une file durable, et laissez-la reprendre une ligne inachevée.',
+    'La tarea marcó su fila como iniciada, y nada la termina. Reinténtela desde una cola duradera, y deje que retome una fila sin terminar.',
+  ],
   'resilience.write.fix.job': [
     'Keep the job in a durable queue until its changes are committed, and retry it after an error.',
     'Gardez la tâche dans une file durable jusqu’à la validation de ses modifications, et réessayez-la après une erreur.',
