@@ -1,13 +1,14 @@
 /** Testing the writes of a project on a copy, from the start page to the fix. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { TEST_TIMEOUT_MS } from '../../scripts/test/timeouts.ts';
+import { LONG_TEST_TIMEOUT_MS, TEST_TIMEOUT_MS } from '../../scripts/test/timeouts.ts';
 import { expect, test } from '../fixtures.ts';
 import { docker } from '../support/docker.ts';
 import { download } from '../support/download.ts';
 import { writeOrdersExample } from '../support/orders-example.ts';
 
 test('a double payment is found on a copy, and fixed @docker @postgres @resilience', async ({ own, openWindow }) => {
+  test.setTimeout(LONG_TEST_TIMEOUT_MS);
   // Compose names a project after its folder, so the folder name must be unique.
   const name = path.basename(own.home).toLowerCase();
   const folder = path.join(own.home, name);
@@ -40,7 +41,7 @@ test('a double payment is found on a copy, and fixed @docker @postgres @resilien
     await page.getByRole('group', { name: 'Faults' }).getByRole('button', { name: 'All or none' }).click();
     for (const fault of ['Cut', 'Twice']) await page.getByRole('checkbox', { name: fault }).check();
     await press('Run the test');
-    // The run begins with `compose up`, which has taken minutes while other tests kept Docker busy.
+    // Each run begins with `compose up`, which has taken minutes while other tests kept Docker busy.
     await expect(page.getByRole('region', { name: 'Partial write' })).toBeVisible({ timeout: TEST_TIMEOUT_MS });
     await expect(page.getByRole('heading', { name: /^2 weak spots; 2 of 2 writes tested on a copy/ })).toBeVisible();
     await expect(rowOf('order').getByRole('button')).toContainText(['Weak spot', 'Passed']);
@@ -53,7 +54,7 @@ test('a double payment is found on a copy, and fixed @docker @postgres @resilien
     const source = path.join(folder, 'web.mjs');
     writeFileSync(source, readFileSync(source, 'utf8').replace("limit 1'", "limit 1 for update'"));
     await page.getByRole('region', { name: /^Race/ }).getByRole('button', { name: 'Retest' }).click();
-    await expect(page.getByText(/^Fixed: two at once end as two in turn do/)).toBeVisible();
+    await expect(page.getByText(/^Fixed: two at once end as two in turn do/)).toBeVisible({ timeout: TEST_TIMEOUT_MS });
     await expect(page.getByRole('heading', { name: /^1 earlier weak spot is still open.*1 check ran$/ })).toBeVisible();
     await expect(rowOf('order')).toContainText('Weak spot in an earlier run');
   });

@@ -28,6 +28,7 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { build } from '../../scripts/launcher/build.mjs';
 import { addPackages } from '../../scripts/launcher/install.mjs';
+import { LONG_TEST_TIMEOUT_MS } from '../../scripts/test/timeouts.ts';
 import { stockNodeFolder } from '../../scripts/test/requirements.mjs';
 import { exampleFiles } from './examples.ts';
 import { copyWorkingTree } from './working-tree.ts';
@@ -196,16 +197,20 @@ test('npx runs the tarball', async () => {
   await expectBoth(cached, 'npx', ['--yes', `file:${tarball}`]);
 });
 
-test('a local or global install from a git URL builds itself on first start', async () => {
-  const project = path.join(home, 'project');
-  const local = path.join(project, 'node_modules/orrery');
-  const address = `git+file://${repository}`;
-  await asUser('current', ['install', '--allow-git=all', '--prefix', project, address]);
-  await expectCluster('current', path.join(project, 'node_modules/.bin/orrery'));
-  await asUser('current', documentedInstall('git+', address));
-  const all = path.join(prefix, 'lib/node_modules/orrery');
-  // One build is enough to show that building works.
-  cpSync(path.join(local, 'out'), path.join(all, 'out'), { recursive: true });
-  await run('chown', ['-R', '--reference', all, path.join(all, 'out')]);
-  await expectBoth(() => all, 'orrery');
-});
+test(
+  'a local or global install from a git URL builds itself on first start',
+  { timeout: LONG_TEST_TIMEOUT_MS },
+  async () => {
+    const project = path.join(home, 'project');
+    const local = path.join(project, 'node_modules/orrery');
+    const address = `git+file://${repository}`;
+    await asUser('current', ['install', '--allow-git=all', '--prefix', project, address]);
+    await expectCluster('current', path.join(project, 'node_modules/.bin/orrery'));
+    await asUser('current', documentedInstall('git+', address));
+    const all = path.join(prefix, 'lib/node_modules/orrery');
+    // One build is enough to show that building works.
+    cpSync(path.join(local, 'out'), path.join(all, 'out'), { recursive: true });
+    await run('chown', ['-R', '--reference', all, path.join(all, 'out')]);
+    await expectBoth(() => all, 'orrery');
+  },
+);

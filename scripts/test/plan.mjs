@@ -33,7 +33,7 @@ const QUICK = [
 const ALL = [
   // Verdicts are inconclusive on an overloaded machine, so what only computes runs at a lower priority.
   [[resilience], [resilienceEndToEnd, podman], staticStages.map(inBackground)],
-  // An open window draws for as long as its test lasts. Beside the resilience tests, that is four times as long.
+  // An open window draws for as long as its test lasts. Beside the resilience tests, that is twice as long.
   [[browser, desktop, browserOnDocker], [processes, docker], [inBackground({ ...unitStage, workers: 1 })]],
   // On an overloaded machine, pods do not become ready in time.
   [[kubernetes]],

@@ -12,6 +12,8 @@ export const WAIT_TIMEOUT_MS = 120_000;
 export const PROGRAM_POLL = { timeout: WAIT_TIMEOUT_MS, interval: 700 };
 /** Timeout for one test or hook. */
 export const TEST_TIMEOUT_MS = 600_000;
+/** For a test that installs and builds Orrery, or makes several runs, while other stages keep both cores busy. */
+export const LONG_TEST_TIMEOUT_MS = 2 * TEST_TIMEOUT_MS;
 /**
  * Duration of a task that must still be running at the test's next step. Kept this short because tests wait for it to
  * finish.

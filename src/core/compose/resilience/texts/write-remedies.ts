@@ -91,7 +91,7 @@ export const writeRemedies: Record<ResilienceMessage['text'], Text> = {
   'resilience.write.fix.claim': [
     'The job has marked its row as begun, and nothing ends that. Retry the job from a durable queue, and let it take over a row that is not done.',
     'La tâche a marqué sa ligne comme commencée, et rien n’y met fin. Relancez-la depuis une file durable, et laissez-la reprendre une ligne inachevée.',
-    'La tarea marcó su fila como iniciada, y nada la termina. Reinténtela desde una cola duradera, y deje que retome una fila sin terminar.',
+    'El trabajo marcó su fila como iniciada, y nada la termina. Reinténtelo desde una cola duradera, y deje que retome una fila sin terminar.',
   ],
   'resilience.write.fix.job': [
     'Keep the job in a durable queue until its changes are committed, and retry it after an error.',
