@@ -4,6 +4,7 @@ import http from 'node:http';
 import { text } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
 import { bankRoutes } from './bank.mjs';
+import { billingRoutes } from './billing.mjs';
 import { cinemaRoutes } from './cinema.mjs';
 import { clinicRoutes } from './clinic.mjs';
 import { clubRoutes } from './club.mjs';
@@ -63,6 +64,7 @@ const admit = (table, id, person) =>
 
 const routes = {
   ...bankRoutes,
+  ...billingRoutes,
   ...cinemaRoutes,
   ...clinicRoutes,
   ...dinerRoutes,

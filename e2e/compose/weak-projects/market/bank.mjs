@@ -2,12 +2,12 @@
 import { hash } from 'node:crypto';
 import { created, first, lock, transaction } from './database.mjs';
 
-const once = (key, work) =>
+export const once = (key, work) =>
   transaction(async (run) =>
     (await run('insert into bank_keys values ($1) on conflict do nothing', key)).rowCount === 0 ? [200] : work(run),
   );
 
-const count = (name) => async (run) => {
+export const count = (name) => async (run) => {
   const { total } = await first(run(`select total from bank_counts where name = $1 ${lock}`, name));
   await run('update bank_counts set total = $2 where name = $1', name, total + 1);
   return [200];

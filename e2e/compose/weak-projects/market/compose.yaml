@@ -3,7 +3,11 @@ x-node: &node
   image: ${ORRERY_IMAGE:-node:24-slim}
   init: true
   volumes: ['.:/market:ro', '${NODE_MODULES:-../../../../node_modules}:/node_modules:ro']
-  environment: { FIXED: '${FIXED:-}', ON_LOSS: '${ON_LOSS:-}', DATABASE_URL: 'postgres://market:test@db/postgres' }
+  environment:
+    FIXED: '${FIXED:-}'
+    ON_LOSS: '${ON_LOSS:-}'
+    DATABASE_URL: 'postgres://market:test@db/postgres'
+    BILLING_SECRET: whsec_test
 
 services:
   api:

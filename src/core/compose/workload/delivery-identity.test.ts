@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { hasOwnIdentity, identityFieldsOf, isSignedWithTime, withOtherIdentity } from './delivery-identity.ts';
+import { hasOwnIdentity, identityFieldsOf, hasExpiringSignature, withOtherIdentity } from './delivery-identity.ts';
 import type { Captured } from './learned-requests.ts';
 
 const request = (body: unknown, headers: [string, string][] = [], more = {}) =>
@@ -61,5 +61,5 @@ test.each([
   [{ 'X-Hub-Signature-256': 'sha256=1798966800ab' }, false],
   [{ 'X-Timestamp': '1798966800' }, false],
 ])('the signature in %j expires: %s', (headers, expires) => {
-  expect(isSignedWithTime(request({}, Object.entries(headers)))).toBe(expires);
+  expect(hasExpiringSignature(request({}, Object.entries(headers)))).toBe(expires);
 });

@@ -4,7 +4,7 @@ import { isToken, replaceFields, type BodyField } from './body-fields.ts';
 import { parseJson } from './json-text.ts';
 import { fieldsIn, isAuthenticated, type Captured } from './learned-requests.ts';
 
-const IDENTITY_HEADER = /idempotency|signature|hmac|delivery|(?:webhook|event)-id/i;
+const IDENTITY_HEADER = /idempotency|signature|hmac|delivery|(?:webhook|event|svix)-id/i;
 const [IDEMPOTENCY_FIELD, DELIVERY_FIELD] = [/^idempotency_?key$/i, /^(?:webhook|event|delivery)_?id$/i];
 const IDEMPOTENCY_ENTRY = /"idempotency_?key"\s*:\s*(?:"[^"]|[1-9])/i;
 /** Shorter ids and numbers more likely name a record, or a call in JSON-RPC. */
@@ -59,12 +59,16 @@ export function hasOwnIdentity(request: Captured, earlier: readonly Captured[]):
 
 const UNIX_TIME = /\b[12]\d{9}(?:\d{3})?\b/;
 
-/** Receivers accept such a signature only for a few minutes. */
-export const isSignedWithTime = ({ headers }: Captured): boolean =>
-  headers.some(([name]) => /signature|hmac/i.test(name)) &&
-  headers.some(([name, value]) => /signature|timestamp/i.test(name) && UNIX_TIME.test(value));
+export const isSignatureHeader = (name: string): boolean => /signature|hmac/i.test(name);
 
-const isIdHeader = (name: string): boolean => IDENTITY_HEADER.test(name) && !/signature|hmac/i.test(name);
+export const signingTimeOf = ({ headers }: Captured): string | undefined =>
+  headers.flatMap(([name, value]) => (/signature|timestamp/i.test(name) && UNIX_TIME.exec(value)) || [])[0];
+
+/** Whether it has a signature with a time, which Orrery cannot renew. Receivers accept that only for a few minutes. */
+export const hasExpiringSignature = (request: Captured): boolean =>
+  !request.sign && request.headers.some(([name]) => isSignatureHeader(name)) && signingTimeOf(request) !== undefined;
+
+const isIdHeader = (name: string): boolean => IDENTITY_HEADER.test(name) && !isSignatureHeader(name);
 
 /**
  * The sets of fields that may tell this request from another of its kind, beside its headers. An id that no response has supplied

@@ -32,7 +32,8 @@ import { fromByteString } from './shell-words.ts';
 import { actionOf } from './write-action.ts';
 
 /** A request as the container `node` received it. It holds secrets, and must stay in memory. */
-export type Captured = Omit<TapExchange, 'response'> & { node: string; response: HttpResponse };
+export type Captured = Omit<TapExchange, 'response'> &
+  Pick<RequestSpec, 'sign'> & { node: string; response: HttpResponse };
 export type LearnedKind = 'read' | 'write';
 export type LeftOut = 'static' | 'stream' | 'login' | 'logout' | 'unsuccessful' | 'excess';
 type StoredRecord = { place: string; id: string };
@@ -180,7 +181,7 @@ export function specOf(
   marked: readonly BodyField[] = [],
   { keySuffix = '', keepsRecipients = false } = {},
 ): RequestSpec {
-  const { node, port, method, target, body } = captured;
+  const { node, port, method, target, body, sign } = captured;
   const isRead = kind !== 'write';
   const safe = (text: string): string =>
     isRead || keepsRecipients ? text : withoutRecipients(text, headerOf(captured, 'content-type'));
@@ -195,6 +196,7 @@ export function specOf(
     headers: repeatableHeaders(headers),
     ...bodyOf(body === '' ? null : safe(withPlaceholders(body, marked))),
     source: isRead ? 'har' : 'curl',
+    sign,
   };
 }
 

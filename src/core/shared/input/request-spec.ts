@@ -12,7 +12,11 @@ export type RequestSpec = RequestBody & {
   source: 'line' | 'curl' | 'har';
   /** Tells it apart in reports from another learned write with the same method and path. */
   action?: string;
+  /** Applied to each copy, just before it is sent. */
+  sign?: Signer | undefined;
 };
+/** Returns the request with a signature for its present content, and for the present time. */
+export type Signer = (request: RequestSpec) => RequestSpec;
 
 export const REQUEST_LIMITS = {
   /** Maximum number of requests in one run. */

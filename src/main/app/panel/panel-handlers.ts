@@ -48,6 +48,7 @@ import type { LeaseHolder } from '../../shared/faults/pause-lease.ts';
 import { OutsideGuard } from '../../compose/outside/outside-guard.ts';
 import { runResilience } from '../../compose/resilience/run-resilience.ts';
 import { LearningService } from '../../compose/resilience/learning-service.ts';
+import { secretsOf } from '../../compose/resilience/project-secrets.ts';
 import { SandboxService } from '../../compose/sandbox/sandbox-service.ts';
 import type { ResilienceReport } from '#core/compose/resilience/result/report.ts';
 import { ResilienceService } from '../../compose/resilience/resilience-service.ts';
@@ -183,6 +184,7 @@ function testHandlers(
   const learning: LearningService = new LearningService(
     connect,
     tapOf,
+    () => secretsOf(projects.required().session),
     () => resilience.isRunning && !sandbox.isChoosing,
     guard,
   );

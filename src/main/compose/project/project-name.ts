@@ -48,7 +48,7 @@ function nameIn(yaml: string): string {
   return typeof name === 'string' ? name : '';
 }
 
-function variablesAt({ folder, envFiles = [] }: ProjectLocation, env: Variables): Variables {
+export function variablesAt({ folder, envFiles = [] }: ProjectLocation, env: Variables): Variables {
   const files = envFiles.length > 0 ? envFiles : (env['COMPOSE_ENV_FILES'] || '.env').split(',');
   const text = files.map((file) => readText(path.resolve(folder, file))).join('\n');
   // `locateProject` has applied the caller's COMPOSE_FILE, and Compose does not get it.

@@ -27,6 +27,7 @@ import { LearningResults } from './learning-results.ts';
 import { Trials, type Trial } from './learning-trials.ts';
 import { WriteTrial } from './learning-write.ts';
 import { observeCalls, untilLogging } from './observed-calls.ts';
+import { signerOf } from './signatures.ts';
 
 /** How long a run waits for a new login. */
 const LOGIN_TIMEOUT_MS = 15 * 60_000;
@@ -81,6 +82,7 @@ export class LearningService {
   onCaptured: ((captured: Noted['captured']) => void) | null = null;
   readonly #connect: () => Client;
   readonly #tapOf: TapOf;
+  readonly #readSecrets: () => Promise<string[]>;
   readonly #isTesting: () => boolean;
   readonly #guard: OutsideGuard;
   readonly #state = new Latest(NOTHING);
@@ -101,7 +103,14 @@ export class LearningService {
   #forgetting = new AbortController();
 
   /** `isTesting`: whether a resilience run is in progress. */
-  constructor(connect: () => Client, tapOf: TapOf, isTesting: () => boolean, guard: OutsideGuard) {
+  constructor(
+    connect: () => Client,
+    tapOf: TapOf,
+    readSecrets: () => Promise<string[]>,
+    isTesting: () => boolean,
+    guard: OutsideGuard,
+  ) {
+    this.#readSecrets = readSecrets;
     [this.#connect, this.#tapOf, this.#isTesting, this.#guard] = [connect, tapOf, isTesting, guard];
   }
 
@@ -183,8 +192,10 @@ export class LearningService {
     if (this.#renewal === null) this.#startAfresh();
     const [notebook, client] = [this.#renewal?.notebook ?? this.#notebook, this.#connect()];
     const signal = AbortSignal.any([closed, this.#forgetting.signal]);
+    let secrets: string[] = [];
     const listener = {
-      onRequest: (request: Noted['captured']) => {
+      onRequest: (sent: Noted['captured']) => {
+        const request = { ...sent, sign: signerOf(sent, secrets) };
         notebook.add(request);
         this.onCaptured?.(request);
         this.#enter(this.#phase);
@@ -195,6 +206,7 @@ export class LearningService {
     const done = new AbortController();
     try {
       const calls = observeCalls(client, () => this.#nodes, done.signal);
+      secrets = await this.#readSecrets();
       const capture = await startCapture(client, this.#tapOf, listener, signal);
       this.#nodes = (await client.call('cluster.picture', undefined)).nodes;
       const watched = this.#watchCalls(notebook, calls, capture, signal);

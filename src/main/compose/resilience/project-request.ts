@@ -70,7 +70,7 @@ export class ProjectRequest {
       accept: '*/*',
       'user-agent': 'node',
     };
-    return sendRequest(url, copy, { ...options, defaultHeaders });
+    return sendRequest(url, copy.sign?.(copy) ?? copy, { ...options, defaultHeaders });
   }
 
   /** Like `send`, but resolves with the whole response, or with null if none arrived. */

@@ -4,7 +4,7 @@ import { lettersOf } from '#core/compose/resilience/experiments/encode.ts';
 import { message, type ResilienceMessage } from '#core/compose/resilience/message.ts';
 import type { HttpResponse } from '#core/compose/resilience/recording/response-classifier.ts';
 import { templateOf } from '#core/compose/workload/carried-values.ts';
-import { hasOwnIdentity, isSignedWithTime } from '#core/compose/workload/delivery-identity.ts';
+import { hasOwnIdentity, hasExpiringSignature } from '#core/compose/workload/delivery-identity.ts';
 import { parseJson } from '#core/compose/workload/json-text.ts';
 import {
   credentialsOf,
@@ -68,13 +68,14 @@ export type LearnedWrite = Pick<Step, 'state' | 'sentMs' | 'appended' | 'changed
   reason: ResilienceMessage | null;
 };
 
-export function requestOf({ node, port, method, target, headers, body }: Captured): ProjectRequest {
+export function requestOf({ node, port, method, target, headers, body, sign }: Captured): ProjectRequest {
   const spec = {
     method,
     address: `${node}:${port}${fromByteString(target)}`,
     headers: repeatableHeaders(headers.map(([name, value]): Header => [name, fromByteString(value)])),
     ...bodyOf(body === '' ? null : body),
     source: 'curl' as const,
+    sign,
   };
   return new ProjectRequest(spec, { service: node, port }, []);
 }
@@ -283,7 +284,7 @@ export function writesOf(
         patterns: patterns.filter((pattern) => noted && isNamed(pattern, noted)),
         hasIdentity: noted !== undefined && hasOwnIdentity(noted.captured, responses),
         isSingleUse: noted !== undefined && redeemsToken(noted.captured, responses),
-        expires: noted !== undefined && isSignedWithTime(noted.captured),
+        expires: noted !== undefined && hasExpiringSignature(noted.captured),
         laterStates: laterStatesOf(steps, step),
         reason: reason ? message(`resilience.write.untested.${reason}`, { limit: WRITES_MAX }) : null,
       };

@@ -14,7 +14,7 @@ type Report = ReturnType<typeof reportJson>;
 type Write = { request: string; states: Record<string, string> };
 
 /** @param profile adds the services that the script needs beside the API and its database */
-export function openMarket(script: string, profile = '') {
+export function openMarket(script: string, profile = '', exitCode = 0) {
   const home = mkdtempSync(path.join(os.tmpdir(), 'orrery-market-'));
   // Compose names a project after its folder.
   const folder = path.join(home, path.basename(home).toLowerCase());
@@ -32,7 +32,7 @@ export function openMarket(script: string, profile = '') {
   async function run(...args: string[]): Promise<Report> {
     const ports = { ...fakePorts(path.join(home, 'panel')), openPanel };
     const { code, out, err } = await new RunningCommand(['resilience', ...args, '--json'], ports).ended;
-    expect(code, err).toBe(0);
+    expect(code, err).toBe(exitCode);
     return JSON.parse(out) as Report;
   }
   const smoke = `"${process.execPath}" "${path.join(folder, script)}"`;

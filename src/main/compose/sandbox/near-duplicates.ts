@@ -40,8 +40,8 @@ export function stopsDuplicate({ experiments }: Context, inTurn: Experiment): bo
 }
 
 /**
- * The write with one other text or number at a time, as a sign-up with another address and the same name. Only the smoke test
- * can sign a request, so its next one of that kind comes first.
+ * The write with one other text or number at a time, as a sign-up with another address and the same name. Perhaps only the
+ * smoke test can sign a request, so its next one of that kind comes first.
  */
 export async function* nearDuplicatesOf(context: Context, write: number): AsyncGenerator<number> {
   const { writes } = context.bench;

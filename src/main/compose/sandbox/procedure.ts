@@ -261,6 +261,7 @@ export class Procedure {
         if (!(await this.#races.run(write, other))) await this.#races.run(other, write);
       }
     });
+    await this.#forEach((write) => this.#tester.checkRefusals(write));
     for (const write of this.#testable) record({ type: 'write-tested', atMs: Date.now(), write, fault: 'pair' });
     const notes = [
       leftOut > 0 && message('resilience.write.pairs-left-out', { count: leftOut }),

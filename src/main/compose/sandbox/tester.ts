@@ -163,6 +163,13 @@ export class Tester {
     if (write !== null && !this.#context.experiments.untested.has(write)) await this.#recover(write);
   }
 
+  /** A request whose code or reservation has expired refuses every race, as a correct design would. Throws if it no longer works. */
+  async checkRefusals(write: number): Promise<void> {
+    if (!this.#context.bench.writes.failing.has(write)) return;
+    const plan = { write, sent: [write] };
+    if (!hasWorked(await this.attempt(plan, () => this.#jobsMs(plan)))) await this.#recover(write);
+  }
+
   keep(experiment: Experiment): Recorded {
     const event: Recorded = { type: 'experiment', atMs: Date.now(), ...experiment };
     this.#context.record(event);

@@ -60,6 +60,8 @@ export class Writes {
   queries: ReadonlySet<Captured> = new Set();
   /** The sessions that replace those of the smoke test, oldest first, each with the learned write whose tokens it has. */
   readonly sessions: { write: number; renew: Renew }[] = [];
+  /** The learned writes that have failed when they, or a variant, were last sent. */
+  readonly failing = new Set<number>();
   readonly #options: Pick<ResilienceOptions, 'client' | 'signal' | 'expected'>;
   readonly #entries: Entry[];
   /** Files and memory outlast a run, so a retest must not use the same marks. */
@@ -199,23 +201,24 @@ export class Writes {
     { request, isRetry = false }: { request?: ProjectRequest; isRetry?: boolean } = {},
   ): Promise<{ response: Experiment['responses'][number]; headers: HttpResponse['headers'] }> {
     const isFirst = write === this.#start && this.#sent.every((one) => one.write !== write);
+    const { parent = write, successes = [], alsoNormal = [] } = this.#entries[write] ?? {};
     const second = request || isFirst ? undefined : this.#entries[this.#start]?.renew;
-    const renew =
-      second ?? this.sessions.findLast((one) => one.write === (this.#entries[write]?.parent ?? write))?.renew;
+    const renew = second ?? this.sessions.findLast((one) => one.write === parent)?.renew;
     const chosen = Promise.resolve(request ?? this.#requestOf(write)).then((one) => (one && renew ? renew(one) : one));
     const exchange = { write };
     this.#sent.push(exchange);
     const pending = chosen.then((one) => (one ? this.fetch(one, isRetry ? 1 : THROTTLED_ATTEMPTS) : null));
     this.#responses.set(write, pending);
     const response = await pending;
+    this.failing.add(parent);
     if (!response) return { response: { status: null, isAcknowledged: false }, headers: {} };
-    const { parent = write, successes = [], alsoNormal = [] } = this.#entries[write] ?? {};
     const [original = response] = successes;
     const hasText = (this.#options.expected ?? []).every((text) => !holds(original, text) || holds(response, text));
     const result = compareResponse(response, [...successes, ...alsoNormal]);
     const others = this.#isInterrupted ? [] : (this.#otherSuccesses.get(parent) ?? []);
     const isAcknowledged = hasText && (result !== 'failed' || others.some((one) => areAlike(response, one)));
     if (hasText && result !== 'failed' && successes.length < SUCCESSES_MAX) successes.push(response);
+    if (isAcknowledged) this.failing.delete(parent);
     if (isAcknowledged) Object.assign(exchange, { request: await chosen, response });
     const { status, headers } = response;
     return { response: { status, isAcknowledged, ...(result === 'unusual' && { isUnusual: true }) }, headers };

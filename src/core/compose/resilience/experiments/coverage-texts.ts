@@ -181,9 +181,9 @@ export const coverageTexts: Record<ResilienceMessage['text'], Text> = {
     '{service} terminó por sí solo durante un experimento. Los veredictos sobre las escrituras suponen que se reinicia',
   ],
   'resilience.write.expiring': [
-    'not sent during the outages, because a signature with a time would expire: {names}',
-    'non envoyé pendant les pannes, car une signature horodatée expirerait : {names}',
-    'no se envió durante las caídas, porque una firma con marca de tiempo caducaría: {names}',
+    'not sent during the outages, because its signature would expire, and Orrery could not sign it again: {names}',
+    'non envoyé pendant les pannes, car sa signature expirerait et Orrery n’a pas pu la renouveler : {names}',
+    'no se envió durante las caídas, porque su firma caducaría y Orrery no pudo renovarla: {names}',
   ],
   'resilience.write.no-outages': [
     '{faults} did not run: {reason}',
