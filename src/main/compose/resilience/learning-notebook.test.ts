@@ -13,6 +13,7 @@ import { LearningResults } from './learning-results.ts';
 const SPAN = { startUs: 10, endUs: 20 };
 const INSERT = { command: 'INSERT mails', write: 'once' } as const;
 const API = { to: OUTSIDE, protocol: 'tls', port: 443, command: null } as const;
+const WEBHOOK = { from: 'provider', to: 'web', protocol: 'http', write: 'once', askedUs: 5 } as const;
 const update = (table: string, column: string) =>
   ({
     command: `UPDATE ${table}`,
@@ -53,6 +54,8 @@ test.each([
   ],
   [false, 'touches its session', [update('django_session', 'data'), { ...update('users', 'vu_le'), isTouch: true }]],
   [false, 'fills a cache', [{ protocol: 'redis', command: 'SETEX', write: 'idempotent' }]],
+  [false, 'coincides with a webhook', [INSERT, { ...WEBHOOK, endedUs: 18 }]],
+  [true, 'adds a row after a webhook', [INSERT, { ...WEBHOOK, endedUs: 12 }]],
   [false, 'coincides with a job', [INSERT, { ...INSERT, askedUs: 99 }]],
 ] as const)('needs consent is %s for a GET that %s', (isWrite, _, calls) => {
   expect(firstOf([captured('GET /invoices/7', SPAN)], calls)?.isWrite).toBe(isWrite);

@@ -178,6 +178,11 @@ export class Notebook {
     const own = new Set(withoutBackground(observed, (atUs) => spansAt(atUs).length > 0));
     const isOfRead = (call: ObservedRequest): boolean =>
       (own.has(call) || callsOutside(call)) && spansAt(call.askedUs).every(({ isRead }) => isRead);
+    // A service of the project may send a webhook while the smoke test polls for its result.
+    const callbacks = observed.filter(({ protocol, write }) => protocol === 'http' && write !== undefined);
+    const isOfCallback = (node: string, { from, askedUs }: ObservedRequest): boolean =>
+      from === node &&
+      callbacks.some((one) => one.to === node && one.askedUs <= askedUs && askedUs <= (one.endedUs ?? 0));
     this.#attributeOutside(observed.filter((call) => call.seenBy === 'caller' && callsOutside(call)));
     const reads = Map.groupBy(
       this.history.filter(({ kind }) => kind === 'read'),
@@ -189,7 +194,10 @@ export class Notebook {
         noted,
         this.callsOf(noted).filter((call) => call.write === undefined || own.has(call) || callsOutside(call)),
       );
-      this.checkRead(noted, this.callsOf(noted).filter(isOfRead));
+      this.checkRead(
+        noted,
+        this.callsOf(noted).filter((call) => isOfRead(call) && !isOfCallback(noted.captured.node, call)),
+      );
     }
     this.#relabel();
   }

@@ -8,7 +8,7 @@ const isSecret = (variable: string): boolean => /secret|key|token/i.test(variabl
 export async function secretsOf({ containers, stores, project: { folder } }: ProjectSession): Promise<string[]> {
   const launches = await Promise.allSettled(containers.map(async ({ node }) => stores.launchOf(node, { isSecret })));
   const environments = [
-    ...launches.flatMap((launch) => (launch.status === 'fulfilled' ? launch.value.env : [])),
+    ...launches.flatMap((launch) => (launch.status === 'fulfilled' ? [launch.value.env] : [])),
     ...(folder === null ? [] : [variablesAt({ folder, files: [] }, {})]),
   ];
   return [...new Set(environments.flatMap((variables) => Object.values(variables)))].flatMap((value) => value || []);

@@ -3,6 +3,7 @@ import { differencesOf, type Difference } from '#core/compose/resilience/experim
 import { sharedRowsOf } from '#core/compose/resilience/experiments/encode.ts';
 import { followUpHoldsOf, staleEditsOf } from '#core/compose/resilience/experiments/follow-ups.ts';
 import { cacheHoldsOf, readHoldsOf } from '#core/compose/resilience/experiments/cache-points.ts';
+import { takesEffect } from '#core/compose/resilience/experiments/pairs.ts';
 import { holdsAtOnceOf, holdsOf, isRace, overlapsOf } from '#core/compose/resilience/experiments/points.ts';
 import { readsShowing, showsSecond } from '#core/compose/resilience/experiments/stale-reads.ts';
 import type { Experiment } from '#core/compose/resilience/recording/experiment-events.ts';
@@ -100,7 +101,7 @@ export class Races {
 
   async #isValidBefore(write: number, one: number): Promise<boolean> {
     const { responses, changes } = await this.#tester.referOnce({ write, sent: [one] });
-    const hasEffect = one === write || this.#context.experiments.normalOf(one).compared(changes).length > 0;
+    const hasEffect = one === write || takesEffect(this.#context.experiments.normalOf(one), changes);
     return responses[0]?.isAcknowledged === true && hasEffect;
   }
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { RowChange } from '#protocol/store-changes.ts';
 import { at, call, deleted, inserted, Notes } from './experiments.testing.ts';
-import { pairsOf, unpreparedPairsOf } from './pairs.ts';
+import { pairsOf, takesEffect, unpreparedPairsOf } from './pairs.ts';
 
 const WRITES = ['POST /a', 'POST /b'].map((request) => ({ request, appended: [] }));
 
@@ -82,4 +82,18 @@ test('the writes of one record do not use up the pairs of the others', () => {
     notes.learn(id, { rows: [id < 7 ? deleted('orders', { id: 1 }) : inserted('notes', { id })] });
   const { chosen, leftOut } = pairsOf(notes.experiments, writes);
   expect([chosen.length, chosen.at(-1), leftOut]).toEqual([21, [7, 8], 1]);
+});
+
+test('a write takes no effect if only the keys of its queue change, unless it never changes more', () => {
+  const [order, job] = [inserted('orders', { id: 1 }), inserted('redis.jobs', { key: 'jobs' })];
+  const calls = [call('LPUSH', { to: 'redis' }), call('BRPOP', { from: 'worker', to: 'redis', isJob: true })];
+  const { experiments, values } = new Notes(WRITES)
+    .learn(0, { rows: [order, job], calls })
+    .learn(1, { rows: [job], calls });
+  const effectsOf = (write: number) =>
+    [[order], [job], []].map((rows) => takesEffect(experiments.normalOf(write), values.encode(rows)));
+  expect([effectsOf(0), effectsOf(1)]).toEqual([
+    [true, false, false],
+    [true, true, false],
+  ]);
 });

@@ -3,7 +3,7 @@ import { isKeyName } from '#protocol/store-reading.ts';
 import type { Change, ExperimentCall } from '../recording/experiment-events.ts';
 import { isNamedAfter, placeOf, sharedRowsOf, tableOf } from './encode.ts';
 import type { Experiments, Recorded } from './experiments.ts';
-import { callKey } from './normal-outcome.ts';
+import { callKey, type NormalOutcome } from './normal-outcome.ts';
 import { isInsert, isRace, uses } from './points.ts';
 
 /** The number of pairs grows with the square of the writes, and each takes seconds. */
@@ -78,6 +78,12 @@ export function pairsOf(
   const best = new Set(writes.map((write) => pairs.find(({ pair }) => pair.includes(write))));
   const chosen = pairs.filter((one, index) => index < limit || best.has(one)).map(({ pair }) => pair);
   return { chosen, leftOut: pairs.length - chosen.length };
+}
+
+/** A request for a record that does not exist yet may be acknowledged, and leave only a job or the keys of a timer in a queue. */
+export function takesEffect(normal: NormalOutcome, changes: readonly Change[]): boolean {
+  const isData = (row: Change): boolean => !normal.isInQueue(row);
+  return normal.compared(changes).some((row) => isData(row) || !normal.effect.some(isData));
 }
 
 /** The pairs that never ran at once, and for which a step of a fresh copy has failed. */

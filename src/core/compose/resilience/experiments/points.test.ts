@@ -1,9 +1,19 @@
 import { describe, expect, test } from 'vitest';
 import type { RowChange } from '#protocol/store-changes.ts';
-import { call, deleted, inserted, Notes, updated } from './experiments.testing.ts';
+import { at, call, deleted, inserted, Notes, updated } from './experiments.testing.ts';
 import { callKey } from './normal-outcome.ts';
 import { killsOf } from './kill-points.ts';
-import { cursorHoldsOf, cutsOf, delaysOf, holdsAtOnceOf, holdsOf, overlapsOf, overtakersOf } from './points.ts';
+import {
+  cursorHoldsOf,
+  cutsOf,
+  delaysOf,
+  errorsOf,
+  holdsAtOnceOf,
+  holdsOf,
+  overlapsOf,
+  overtakersOf,
+  repeatedCutOf,
+} from './points.ts';
 
 const WRITES = ['POST /a', 'POST /b'].map((request) => ({ request, appended: [] }));
 const order = (id: number) => inserted('orders', { id });
@@ -202,4 +212,22 @@ test.each([
   const calls = ['BEGIN', first, 'INSERT orders', 'COMMIT'].map((command) => call(command));
   const normal = new Notes(WRITES).learn(0, { rows: [order(1)], calls }).experiments.normalOf(0);
   expect(holdsOf(normal).map(({ point }) => point.command)).toEqual(holds);
+});
+
+test.each([
+  ['the request itself', [], 1],
+  ['a later callback', [call('POST /hook', { from: 'provider', to: 'api', isJob: true, connection: 1 })], 0],
+])('an error and a lasting cut are tried in %s: %j', (_, before, count) => {
+  const [rows, transaction] = [
+    [inserted('orders', { id: 1 })],
+    ['BEGIN', 'INSERT orders', 'COMMIT'].map((one) => call(one)),
+  ];
+  const notes = new Notes([{ request: 'POST /pay', appended: [] }]).learn(0, {
+    rows,
+    calls: [...before, ...transaction],
+  });
+  const action = at('cut-before', call('COMMIT'));
+  const retried = notes.run({ write: 0, sent: [0], action }, { rows, calls: [...transaction, ...transaction] });
+  const normal = notes.experiments.normalOf(0);
+  expect([errorsOf(normal).length, Number(repeatedCutOf(normal, retried) !== null)]).toEqual([count, count]);
 });

@@ -86,12 +86,17 @@ export function cutsOf(normal: NormalOutcome): Action[] {
   });
 }
 
+/** Whether the write's response waits for the call. A provider that calls back later makes a request of its own. */
+export const isAwaited = ({ calls }: NormalOutcome, call: UsualCall): boolean =>
+  !call.isJob && !calls.slice(0, calls.indexOf(call)).some((one) => one.isJob && isWrite(one) && one.to === call.from);
+
 /** The SQL statements that change rows inside the request's transactions. Outside of one, an error does what a cut does. */
 export function errorsOf(normal: NormalOutcome): Action[] {
   const places = new Set([...normal.effect.map(placeOf), ...normal.transient]);
   const changesRows = (call: UsualCall): boolean => places.has(placeUsedBy(call)) || normal.touched.has(tableOf(call));
   return unitsOf(normal)
-    .filter((unit) => /^(?:COMMIT|END)/.test(unit.last.command ?? '') && !unit.last.isJob && matters(normal, unit))
+    .filter(({ last }) => /^(?:COMMIT|END)/.test(last.command ?? '') && isAwaited(normal, last))
+    .filter((unit) => matters(normal, unit))
     .flatMap(({ calls }) => calls.filter((call) => isTried(call) && changesRows(call)))
     .map((call) => at(normal, 'error', call));
 }
@@ -128,7 +133,7 @@ export function repeatedCutOf(normal: NormalOutcome, experiment: Experiment): Ac
   const unit = unitsOf(normal).find(({ last }) => pointKey(last) === pointKey(action.point));
   const isRetried =
     unit &&
-    !unit.last.isJob &&
+    isAwaited(normal, unit.last) &&
     matters(normal, unit) &&
     occurrencesOf(experiment) > occurrencesOf(experiment, normal.calls);
   return isRetried ? { ...action, type: 'cut-always' } : null;
