@@ -2,10 +2,10 @@
  * Decodes PostgreSQL protocol 3. Message header: type (1 byte) and length (4). Pure.
  *
  * Client types: `Q` Query, `P` Parse, `B` Bind, `E` Execute, `S` Sync, `H` Flush, `p` password, `X` Terminate.
- * Server types: `2` BindComplete, `C` CommandComplete, `E` ErrorResponse, `Z` ReadyForQuery.
+ * Server types: `2` BindComplete, `C` CommandComplete, `E` ErrorResponse, `I` EmptyQueryResponse, `Z` ReadyForQuery.
  */
 import { textAt, type DecodedResponses, type Decoder, type Protocol, type DecodedRequests } from './decoder.ts';
-import { FrameReader, type Framed } from './frames.ts';
+import { FrameReader, u16, type Framed } from './frames.ts';
 import { subject } from './names.ts';
 import { QUERY_BYTES_MAX, Query, statementReader } from './sql.ts';
 
@@ -168,9 +168,9 @@ class Queries {
     return this.#pending > 0;
   }
 
-  /** JDBC prepares BEGIN and COMMIT once for each connection, so often only a response shows what they are. */
+  /** JDBC prepares BEGIN and COMMIT once for each connection, and asyncpg its empty ping, so often only a response shows what they are. */
   settle([first, second]: readonly Message[], responses: number): void {
-    if (this.#unknown && first?.kind === '2' && second && hasTag(second, BOUNDARY))
+    if (this.#unknown && first?.kind === '2' && second && (second.kind === 'I' || hasTag(second, BOUNDARY)))
       this.#prepared.set(this.#unknown, queryAt(second.bytes, second.start, second.end));
     this.#unknown = null;
     this.#pending = Math.max(0, this.#pending - responses);
@@ -225,8 +225,8 @@ class Queries {
       const name = textAt(bytes, textEnd + 1, nameEnd);
       this.#bound = this.#prepared.get(name) ?? null;
       const isNext = this.#bound === null && this.#batch === 'none' && !this.isPending;
-      // The counts of parameter formats and of parameters follow the name.
-      if (isNext && lengthAt(bytes, nameEnd + 1) === 0) this.#unknown = name;
+      // The name is followed by a counted list of formats, and then by the number of parameters.
+      if (isNext && u16(bytes, nameEnd + 3 + 2 * u16(bytes, nameEnd + 1)) === 0) this.#unknown = name;
     }
     if (kind !== 'P') return;
     if (this.#prepared.size >= PREPARED_MAX) this.#prepared.clear();
