@@ -36,6 +36,7 @@ import { pollsOf, watchSlowLoops } from './background.ts';
 import type { FreshCopy } from './fresh-copies.ts';
 import { HeadStarts } from './head-start.ts';
 import { renewSession } from './logins.ts';
+import { Schedules } from './schedules.ts';
 import { findShortLived } from './short-lived-tables.ts';
 import type { Context, Tester } from './tester.ts';
 
@@ -65,6 +66,7 @@ export class Learner {
   /** By write, how often its repeats had different calls. */
   readonly #uneven = new Map<number, number>();
   readonly #headStarts: HeadStarts;
+  readonly #schedules: Schedules;
   #hasWatched = false;
   #longIdle: Experiment | undefined;
   /** How long a state is watched for pending jobs. A late one may wait in the state of any later write. */
@@ -72,6 +74,7 @@ export class Learner {
 
   constructor(context: Context, tester: Tester) {
     [this.#context, this.#tester, this.#headStarts] = [context, tester, new HeadStarts(context)];
+    this.#schedules = new Schedules(tester);
   }
 
   /** Returns why the write cannot be tested, or null. */
@@ -109,12 +112,16 @@ export class Learner {
       return this.#learn(write, idle);
     }
     if (drained && this.#addTimers(drained, idle)) return this.#learn(write, drained);
-    const second = await this.#repeat(first, idle, mayBeLate);
+    let second = await this.#repeat(first, idle, mayBeLate);
     if (!this.#isRepeated(second) && (await this.#findWay(write))) return this.#learn(write, drained);
     await findShortLived(this.#context, idle);
     if (await this.#tester.workers.find()) return this.learn(write);
     if (this.#areUneven(first, second)) return this.#learn(write, drained);
-    const normal = new NormalOutcome(experiments.setting, [first, second], [idle]);
+    const outcome = (): NormalOutcome => new NormalOutcome(experiments.setting, [first, second], [idle]);
+    const unscheduled = await this.#schedules.repeatWithout(write, outcome());
+    if (unscheduled && this.#addScheduledWrites(unscheduled)) return this.#learn(write, drained);
+    second = unscheduled ?? second;
+    const normal = outcome();
     if (this.#addVarying(normal)) return this.#learn(write, drained);
     // The job of a rare schedule has fallen into the first repeat by chance.
     const lacksJob = unservedIn(alone, second).some(({ isJob }) => isJob);
@@ -190,8 +197,8 @@ export class Learner {
     // This also keeps `#learnAsPrompt` from being called a second time.
     if (isPrompt || awaited) return { first, mayBeLate: !isPrompt };
     const { early = first, usual = first } = seen;
-    const hasJob =
-      hasMovedOn(early, first) || hasJobWrites(new Set([...gates.background, ...late.polls.keys()]), first);
+    const polls = new Set([...gates.background, ...late.polls.keys(), ...this.#schedules.calls]);
+    const hasJob = hasMovedOn(early, first) || hasJobWrites(polls, first);
     // A slow poll may have come early by chance.
     if (first.lateMs === usual.lateMs) return { first, mayBeLate: feeds(setting, late.polls, first) && hasJob };
     if (hasMovedOn(usual, first)) return { first, mayBeLate: true };
@@ -250,18 +257,28 @@ export class Learner {
   }
 
   /** A timer that counts as a job prolongs every wait. Returns whether there is a new one. */
-  #addTimers(early: Experiment, late: Experiment): boolean {
+  #addTimers(early: Experiment, late: Experiment, own: readonly ExperimentCall[] = []): boolean {
     const { gates, setting, writes } = this.#context.bench;
     // The steps of a fresh copy start the same jobs each time.
     if (writes.freshCopyOf(late.write)?.steps.length) return false;
     // A call to any other service may be a job's result that no row shows.
     const isToDatabase = ({ to }: ExperimentCall): boolean =>
       setting.stores.includes(to) && !setting.keyStores.includes(to);
-    const timers = timersIn(early, late, this.#usualWrites).filter(
+    const timers = timersIn(early, late, [...this.#usualWrites, ...own]).filter(
       (call) => isToDatabase(call) && !gates.background.has(callKey(call)),
     );
     for (const call of timers) gates.background.add(callKey(call));
     return this.#recordBackground(timers);
+  }
+
+  /** Where rows have changed, the job may also be one that an earlier write has left. */
+  #addScheduledWrites({ calls }: Experiment): boolean {
+    const [{ idle }, { keyStores }] = [this.#schedules, this.#context.bench.setting];
+    return (
+      idle !== undefined &&
+      idle.changes.every(({ store }) => keyStores.includes(store)) &&
+      this.#addTimers(idle, idle, calls)
+    );
   }
 
   get #usualWrites(): ExperimentCall[] {

@@ -5,7 +5,7 @@ import { isOtherState, type Difference } from './differences.ts';
 import { isJobRow, judgeSingle, split, type Judgement } from './judge.ts';
 import { callKey, isWrite, type NormalOutcome, type UsualCall } from './normal-outcome.ts';
 import { placeOf, tableOf } from './encode.ts';
-import { at, endsTransaction, isAwaited, isFaulted, meetsJob, occurrencesOf, opensTransaction } from './points.ts';
+import { at, endsTransaction, meetsJob, occurrencesOf, opensTransaction } from './points.ts';
 
 /** A request may make dozens of reads, and each cut is an experiment. */
 const READS_MAX = 3;
@@ -103,8 +103,7 @@ export function judgeFailedCheck(normal: NormalOutcome, experiment: Experiment):
 export function repeatedReadCutOf(normal: NormalOutcome, experiment: Experiment): Action | null {
   const { action, responses } = experiment;
   const isRetried = occurrencesOf(experiment) > responses.length * occurrencesOf(experiment, normal.calls);
-  const isInRequest = normal.calls.every((call) => !isFaulted(experiment, call) || isAwaited(normal, call));
-  return action?.isRead && isRetried && isInRequest ? { ...action, type: 'cut-always' } : null;
+  return action?.isRead && isRetried && !meetsJob(normal, experiment) ? { ...action, type: 'cut-always' } : null;
 }
 
 /** Whether the write has succeeded without the read that was cut. Every delivery needs its own. */

@@ -87,7 +87,7 @@ export function cutsOf(normal: NormalOutcome): Action[] {
 }
 
 /** Whether the write's response waits for the call. A provider that calls back later makes a request of its own. */
-export const isAwaited = ({ calls }: NormalOutcome, call: UsualCall): boolean =>
+const isAwaited = ({ calls }: NormalOutcome, call: UsualCall): boolean =>
   !call.isJob && !calls.slice(0, calls.indexOf(call)).some((one) => one.isJob && isWrite(one) && one.to === call.from);
 
 /** The SQL statements that change rows inside the request's transactions. Outside of one, an error does what a cut does. */
@@ -179,9 +179,9 @@ export const hasJobs = (normal: NormalOutcome): boolean =>
 export const isUpdatedByJob = ({ calls }: NormalOutcome, table: string): boolean =>
   calls.some(({ isJob, command }) => isJob && command === `UPDATE ${table}`);
 
-/** Whether the experiment's fault meets a call of a job. */
+/** Whether the experiment's fault meets a call of a job, or of a later callback. */
 export const meetsJob = (normal: NormalOutcome, plan: Pick<ExperimentPlan, 'action'>): boolean =>
-  normal.calls.some((call) => call.isJob && isFaulted(plan, call));
+  normal.calls.some((call) => isFaulted(plan, call) && !isAwaited(normal, call));
 
 /**
  * Where the write waits while `other` runs: before each unit's first write, and before a later one if the transaction has

@@ -1,7 +1,9 @@
 /** Notices background work that is too slow to show in a short idle period, such as a cleanup every 5 s. Pure. */
 import { edgeText } from '../edge.ts';
 import type { Experiment, ExperimentCall } from '../recording/experiment-events.ts';
+import { differencesOf } from './differences.ts';
 import { placeOf, tableOf } from './encode.ts';
+import { unservedIn } from './judge.ts';
 import { callKey, isWrite, type NormalOutcome } from './normal-outcome.ts';
 import { endsTransaction, hasJobs } from './points.ts';
 
@@ -86,6 +88,15 @@ export function hasRespelledCall(
   };
   const dropped = edgesOnlyIn(first, second);
   return edgesOnlyIn(second, first).some((edge) => dropped.includes(edge));
+}
+
+/** The usual calls of jobs that an `early` outcome still lacks, if they add nothing to it but the keys of a queue. */
+export function resultlessCallsAfter(early: Experiment, normal: NormalOutcome): ExperimentCall[] {
+  const late = unservedIn(normal, early).filter(({ isJob }) => isJob);
+  const hasResult =
+    normal.counted.some((call) => late.includes(call)) ||
+    differencesOf(normal.effect, normal.compared(early.changes)).some((one) => !normal.isInQueue(one));
+  return hasResult ? [] : late;
 }
 
 /** The tables that the request writes itself. Its job may poll them, so nothing there is taken for a timer. */
