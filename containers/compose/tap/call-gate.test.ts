@@ -234,18 +234,24 @@ test('of a mail, only the end of its text is a write, and no line of it is a nam
 });
 
 test('an HTTP write is identified by its idempotency key, or else by a body that follows its headers', () => {
-  const hashOf = (body: string, header = '') => {
+  const endOf = (body: string, header = '') => {
     const { send, gate, events } = connect([]);
     send('caller', `POST /charges HTTP/1.1\r\nHost: pay\r\n${header}Content-Length: ${body.length}\r\n\r\n`);
     send('caller', body);
     send('caller', body, { isRetransmitted: true });
     gate.decide(1, 'pass');
     send('callee', 'HTTP/1.1 201 Created\r\nContent-Length: 0\r\n\r\n');
-    return events.find((event) => event.type === 'ended')?.hash;
+    return events.find((event) => event.type === 'ended');
   };
+  const hashOf = (body: string, header = '') => endOf(body, header)?.hash;
   const keyed = (key: string, body: string) => hashOf(body, `Idempotency-Key: ${key}\r\n`);
   expect(new Set([hashOf('one'), hashOf('one', 'Traceparent: 1\r\n'), hashOf('two')]).size).toBe(2);
   expect([keyed('a', 'one') === keyed('a', 'two'), keyed('a', 'one') === keyed('b', 'one')]).toEqual([true, false]);
+  expect(endOf('{"idempotency_key":"a","at":1}')).toMatchObject({
+    hasKey: true,
+    hash: hashOf('{"idempotency_key":"a"}'),
+  });
+  expect(endOf('{"reference":"a"}')?.hasKey).toBeUndefined();
 });
 
 const batch = (sql: string) => pg('P', `\0${sql}\0\0\0`) + pg('B', '\0\0\0\0\0\0\0\0') + pg('E', '\0\0\0\0\0');
@@ -316,6 +322,19 @@ test.each([
   send('callee', pg('2', '') + pg('C', `${tag}\0`) + pg('Z', 'I'));
   send('caller', execute);
   expect(calls()[1]?.command).toBe(command);
+});
+
+test.each([
+  [pg('I', ''), 'setup'],
+  [pg('C', 'DELETE 1\0'), 'write'],
+])('%#: a ping that asyncpg has prepared before the gate is no write, once it has had its response', (result, role) => {
+  const { send, calls, decide } = connect();
+  const execute = pg('B', '\0__asyncpg_stmt_1__\0\0\x01\0\x01\0\0\0\x01\0\x01') + pg('E', '\0\0\0\0\x01') + pg('S', '');
+  send('caller', execute);
+  decide('pass');
+  send('callee', pg('2', '') + result + pg('Z', 'T'));
+  send('caller', execute);
+  expect(calls().map((call) => call.role)).toEqual(['write', role]);
 });
 
 test('a write does not end with the responses to what Npgsql sends ahead of it', () => {

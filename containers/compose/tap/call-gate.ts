@@ -3,7 +3,7 @@ import type { GatedCall, GateEvent, GateVerdict } from '../../shared/protocol/ca
 import { AGAIN, roleOf, type Position } from './call-positions.ts';
 import { CallTrackers, type CallTracker } from './call-tracker.ts';
 import { textAt } from './decoders/decoder.ts';
-import { identityOf } from './decoders/http.ts';
+import { identityOf, keyFieldIn } from './decoders/http.ts';
 import { memoize } from './decoders/memoize.ts';
 import { protocolOf } from './decoders/protocols.ts';
 import { connectionKeyOf } from './faults-core.ts';
@@ -233,6 +233,7 @@ export class CallGate {
       const identity = id === request?.id ? identityOf(request.text) : null;
       const details = {
         ...(identity && { hash: hashOf(this.#salt, identity) }),
+        ...(identity && keyFieldIn(request?.text ?? '') && { hasKey: true as const }),
         ...(isInTransaction && { isInTransaction }),
         ...(hasFailed && { hasFailed }),
       };

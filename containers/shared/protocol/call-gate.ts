@@ -44,13 +44,14 @@ export type GatedCall = {
 
 /**
  * A call has `ended` when its response begins, or its connection closes. `hash` is salted, and equal for HTTP writes with
- * the same idempotency key, or else the same content. A store's events arrive in batches, so only `atMs` orders those of
- * different taps. It is on the monotonic clock of the containers' kernel. `issued` has the ids in the response to an HTTP write.
+ * the same idempotency key, or else the same content. `hasKey`: that key is in the body. A store's events arrive in
+ * batches, so only `atMs` orders those of different taps. It is on the monotonic clock of the containers' kernel. `issued`
+ * has the ids in the response to an HTTP write.
  * Without autocommit, only MySQL's response shows that a call `isInTransaction`.
  */
 export type GateEvent = { atMs: number } & (
   | { type: 'call'; call: GatedCall }
-  | { type: 'ended'; id: number; hash?: string; isInTransaction?: true; hasFailed?: true }
+  | { type: 'ended'; id: number; hash?: string; hasKey?: true; isInTransaction?: true; hasFailed?: true }
   | { type: 'issued'; id: number; ids: string[] }
 );
 

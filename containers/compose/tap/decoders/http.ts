@@ -104,9 +104,13 @@ function refineWrite(request: string, byName: TapWrite): TapWrite | null {
   return body === undefined ? null : byName;
 }
 
+/** Some APIs take the key as a field of their JSON. */
+export const keyFieldIn = (request: string): RegExpExecArray | null =>
+  /"idempotency_?key"\s*:\s*"[^"]+"/i.exec(request);
+
 /** What lets the callee recognize a repeat: the idempotency key, or else the content. Null for a PUT or a DELETE. */
 export function identityOf(request: string): string[] | null {
-  const key = IDEMPOTENCY_KEY.exec(request.split('\r\n\r\n', 1)[0] ?? '');
+  const key = IDEMPOTENCY_KEY.exec(request.split('\r\n\r\n', 1)[0] ?? '') ?? keyFieldIn(request);
   return /^(?:PUT|DELETE) /.test(request) ? null : key ? [key[0]] : contentOf(request);
 }
 

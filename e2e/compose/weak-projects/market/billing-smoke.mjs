@@ -7,3 +7,4 @@ const digest = createHmac('sha256', 'whsec_test').update(`${time}.${JSON.stringi
 await send('POST', '/billing/events', event, { 'stripe-signature': `t=${time},v1=${digest.digest('hex')}` });
 await send('POST', '/billing/confirm', { title: 'A new roof' });
 await send('POST', '/billing/audit');
+await send('POST', '/billing/refunds');

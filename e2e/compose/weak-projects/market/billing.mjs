@@ -1,7 +1,7 @@
-// Writes that are valid only for a short time. ./README.md lists their defects.
-import { createHmac } from 'node:crypto';
+// Writes around a payment provider. ./README.md lists their defects.
+import { createHmac, randomUUID } from 'node:crypto';
 import { bankRoutes, count, once } from './bank.mjs';
-import { transaction } from './database.mjs';
+import { isFixed, transaction } from './database.mjs';
 
 const TOLERANCE_S = 5;
 // Stands for a clock, so that the code expires between two stages of a run on any machine.
@@ -18,4 +18,11 @@ export const billingRoutes = {
     isSigned(event, headers['stripe-signature']) ? once(event.id, count('events')) : [400],
   'POST /billing/confirm': (goal) => (audits > 1 ? [410] : bankRoutes['POST /bank/goals'](goal)),
   'POST /billing/audit': () => ((audits += 1), transaction(count('boxes'))),
+  async 'POST /billing/refunds'() {
+    const reference = randomUUID();
+    const body = JSON.stringify({ reference, ...(isFixed && { idempotency_key: reference }) });
+    const refund = () => fetch('http://files:8000/refunds', { method: 'POST', body }).then((one) => one.json());
+    await refund().catch(refund);
+    return [200];
+  },
 };

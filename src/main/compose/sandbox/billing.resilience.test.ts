@@ -1,20 +1,24 @@
-/** Requests that would not be valid for a whole run. */
+/** Signatures and codes that expire during a run, and a provider that is called twice. */
 import { expect, test, vi } from 'vitest';
 import { RUN_LIMIT_MS } from '../resilience/weak-project.testing.ts';
 import { checksIn, openMarket } from './market.testing.ts';
 
 const OPTIONS = { tags: ['slow', 'postgres'], timeout: RUN_LIMIT_MS };
 
-test('signs a webhook again, finds its race with another event, and clears the fix', OPTIONS, async () => {
-  const billing = openMarket('billing-smoke.mjs');
-  const run = () => billing.test('--faults', 'twice,pair', '--write', 'POST /billing/events');
-  expect(checksIn(await run(), 'weak')).toEqual(['POST /billing/events pair']);
+test('signs a webhook again, counts a second refund, and clears both fixes', OPTIONS, async () => {
+  const billing = openMarket('billing-smoke.mjs', 'files');
+  const writes = ['events', 'refunds'].flatMap((name) => ['--write', `POST /billing/${name}`]);
+  const run = () => billing.test('--faults', 'cut,twice,pair', ...writes);
+  const checks = ['POST /billing/events pair', 'POST /billing/refunds cut'];
+  expect(checksIn(await run(), 'weak')).toEqual(checks);
   vi.stubEnv('FIXED', '1');
-  expect(checksIn(await run(), 'fine')).toEqual(['POST /billing/events twice', 'POST /billing/events pair']);
+  const retest = await run();
+  expect(checksIn(retest, 'weak')).toEqual([]);
+  expect(checksIn(retest, 'fine')).toEqual(expect.arrayContaining(checks));
 });
 
 test('does not pass a write whose code expires before its races', OPTIONS, async () => {
-  const { writes } = await openMarket('billing-smoke.mjs', '', 3).test('--faults', 'pair');
+  const { writes } = await openMarket('billing-smoke.mjs', 'files', 3).test('--faults', 'pair');
   expect(writes?.[1]).toMatchObject({
     request: 'POST api:8000/billing/confirm',
     reason: expect.stringContaining('now gets status 410'),

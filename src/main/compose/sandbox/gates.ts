@@ -197,9 +197,10 @@ export class Gates {
     this.#transactions.release(call, false, Date.now());
   }
 
-  #end(key: string, { hash, hasFailed }: { hash?: string; hasFailed?: true } = {}): void {
+  #end(key: string, { hash, hasKey, hasFailed }: { hash?: string; hasKey?: true; hasFailed?: true } = {}): void {
     const open = this.#open.get(key);
     if (open && hash) open.seen.call.hash = hash;
+    if (open && hasKey) open.seen.call.write = 'idempotent';
     if (open && hasFailed) open.seen.hasFailed = true;
     // Some clients close the connection in place of a rollback.
     if (open && hasFailed && !open.seen.call.isJob) this.#transactions.release(open.seen.call, true, Date.now());

@@ -358,7 +358,7 @@ class Trial {
       const statuses = responses.map(({ status }) => status);
       const encoded = values.encode(rows, { prepared, issued: this.#issued, statuses });
       const changes = [...withoutExpired(encoded, this.#log.since(0), pollsOf(this.#bench)), ...readBack];
-      for (const { call, issued } of this.#log.seen) Object.assign(call, values.receiptIn(rows, issued));
+      for (const { call, issued } of this.#log.seen) Object.assign(call, values.encodeIssued(rows, issued));
       const waitedMs = Date.now() - respondedMs;
       const draft: Experiment = {
         ...this.#plan,

@@ -134,8 +134,9 @@ export class Values {
     });
   }
 
-  /** The first of the ids from a call's response that one of the rows has received. */
-  receiptIn(rows: readonly RowChange[], ids: readonly string[]): { receipt?: number } {
+  /** The ids from a call's response, and the first of them that one of the rows has received. */
+  encodeIssued(rows: readonly RowChange[], ids: readonly string[]): Pick<ExperimentCall, 'issued' | 'receipt'> {
+    if (ids.length === 0) return {};
     const stored = ids.find((id) =>
       rows.some(({ after }) =>
         Object.values(after ?? {})
@@ -143,7 +144,7 @@ export class Values {
           .includes(id),
       ),
     );
-    return stored === undefined ? {} : { receipt: this.#idOf(stored) };
+    return { issued: ids.map((id) => this.#idOf(id)), ...(stored !== undefined && { receipt: this.#idOf(stored) }) };
   }
 
   #cellsOf(before: Row | null, after: Row, newIds: ReadonlySet<string>): Change['cells'] {

@@ -177,6 +177,17 @@ describe('a call to a service that cannot be read', () => {
       'repeated-write',
     );
   });
+
+  test.each([
+    ['the same new id', [-1, -2], [-1, -3], null],
+    ['no id', [-1], [], null],
+    ['another id', [-1], [-2], 'repeated-write'],
+    ['another id, beside that of the account', [0, -1], [0, -2], 'repeated-write'],
+  ])('is repeated with a generated value in its body, and responds with %s', (_, first, second, kind) => {
+    const generated = () => normal({ hash: `key ${(ticks += 1)}`, issued: [0, ticks] })();
+    const calls = [charge({ issued: first }), charge({ issued: second })];
+    expect(kindUnderCut(generated, { rows: [order(7)], calls })).toBe(kind);
+  });
 });
 
 test('a webhook that comes again after a later write must change none of its own columns', () => {

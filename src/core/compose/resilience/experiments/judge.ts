@@ -21,6 +21,7 @@ import { callKey, isWrite, type NormalOutcome, type UsualCall } from './normal-o
 import { messageInDoubt, occurrencesOf } from './points.ts';
 import type { Cause } from './write-row.ts';
 import { transientIn } from './undone-steps.ts';
+import { timesServed } from './served-calls.ts';
 import { withoutVersions } from './versions.ts';
 
 export type Judgement = {
@@ -53,20 +54,14 @@ function outcomeOf(normals: readonly NormalOutcome[], experiment: Experiment, vo
   for (const [key, [first, ...same]] of Map.groupBy(usual, callKey)) {
     if (first === undefined) continue;
     const calls = experiment.calls.filter((call) => callKey(call) === key && !call.isUnserved);
-    // The callee can recognize a repeat by its idempotency key, or by content that is new in every run.
-    const distinct = new Set(calls.map(({ hash }, index) => hash ?? index)).size;
-    const recognized = first.hash === undefined ? Math.min(calls.length, 1 + same.length) : distinct;
-    const count =
-      first.write === 'idempotent' ? recognized : hasGeneratedContent(normals, key) ? distinct : calls.length;
-    served.set(key, { store: first.to, table: first.command ?? '', count });
+    served.set(key, {
+      store: first.to,
+      table: first.command ?? '',
+      count: timesServed(normals, [first, ...same], calls),
+    });
   }
   return { changes, served };
 }
-
-const hasGeneratedContent = (normals: readonly NormalOutcome[], key: string): boolean =>
-  normals.some(
-    ({ repeats }) => new Set(repeats.map(({ calls }) => calls.find((call) => callKey(call) === key)?.hash)).size > 1,
-  );
 
 const compare = (expected: Outcome, seen: Outcome): Difference[] => [
   ...differencesOf(expected.changes, seen.changes),

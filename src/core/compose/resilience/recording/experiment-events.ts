@@ -87,6 +87,8 @@ const call = z.object({
   /** The tables that it uses beside that of its command. `*` stands for any, as in a view. */
   joins: z.array(text).exactOptional(),
   hash: text.exactOptional(),
+  /** The ids in its response that its request did not have. */
+  issued: z.array(number).exactOptional(),
   /** A value from its response that the write has stored, such as the id of a charge. */
   receipt: number.exactOptional(),
   /** A message or a mail. Its response, if it has one, is not cut, because the sender could only send it again. */
