@@ -288,7 +288,7 @@ export class Tester {
     await this.#repeatWithControl(plan, suspect);
     if (isConfirmed(experiments, suspect))
       this.#confirmed.push(...experiments.causesOf(suspect).map((cause) => ({ write, check, cause })));
-    else this.#timedOut.delete(tracesOf(suspect));
+    else this.#timedOut.delete(tracesOf(suspect, this.#context.experiments.causesOf(suspect)));
     return true;
   }
 
@@ -297,7 +297,7 @@ export class Tester {
     const suspect = await this.#runInForce(plan, 'full');
     await this.#referToRead(suspect);
     if (this.#context.experiments.causesOf(suspect).length > 0) await this.#repeatWithControl(plan, suspect);
-    this.#timedOut.delete(tracesOf(suspect));
+    this.#timedOut.delete(tracesOf(suspect, this.#context.experiments.causesOf(suspect)));
   }
 
   async #repeatWithControl(plan: ExperimentPlan, suspect: Recorded): Promise<void> {
@@ -351,7 +351,7 @@ export class Tester {
       );
       if (wasWrong && judgement.kind === null && !endsProcess(draft) && !draft.beforeWorkers)
         this.#slowestRecoveryMs = Math.max(this.#slowestRecoveryMs, draft.waitedMs);
-      [wasWrong, traces] = [judgement.kind !== null, tracesOf(draft)];
+      [wasWrong, traces] = [judgement.kind !== null, tracesOf(draft, causes)];
       const hasWaited = wait !== 'full' || this.#timedOut.has(traces) || (causes.length > 0 && this.#isListed(draft));
       const circumstances = {
         arrivalMs,

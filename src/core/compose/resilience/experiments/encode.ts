@@ -63,7 +63,8 @@ export function isNamedAfter(column: string, table: string): boolean {
 }
 export const tableOf = ({ command }: Pick<ExperimentCall, 'command'>): string => command?.split(' ').at(-1) ?? '';
 export const placeOf = ({ store, table }: Pick<Change, 'store' | 'table'>): string => `${store}: ${table}`;
-export const placeUsedBy = (call: ExperimentCall): string => placeOf({ store: call.to, table: tableOf(call) });
+export const placeUsedBy = (call: Pick<ExperimentCall, 'to' | 'command'>): string =>
+  placeOf({ store: call.to, table: tableOf(call) });
 
 /** The existing rows that are updated or deleted, and so locked. */
 const rewrittenRowsIn = (changes: readonly Change[]): Set<string> =>

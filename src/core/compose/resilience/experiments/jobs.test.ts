@@ -315,3 +315,20 @@ test.each([
   const notes = new Notes(WRITES).learn(0, { rows: [inserted('fees', { id: 1 })], calls });
   expect(notes.experiments.normalOf(0).calls.at(-1)?.command).toBe(last);
 });
+
+test.each([
+  ['its own statement', 'INSERT log', true],
+  ['an earlier step of a job', 'UPDATE jobs', false],
+])('two writes lose the row of a shared log after a cut at %s, and share one wait: %s', (_, command, isShared) => {
+  const notes = new Notes(['/a', '/b', '/c'].map((request) => ({ request, appended: ['db: log'] })));
+  const traces = [0, 1].map((write) => {
+    const rows = [inserted(`t${write}`, { id: 1 })];
+    notes.learn(write, {
+      rows: [...rows, inserted('log', { id: 1 })],
+      calls: [call(`INSERT t${write}`), job(command)],
+    });
+    const lost = notes.run({ ...cut(job(command)), write, sent: [write] }, { rows });
+    return tracesOf(lost, notes.experiments.causesOf(lost));
+  });
+  expect(traces[0] === traces[1]).toBe(isShared);
+});

@@ -1,11 +1,12 @@
 /** How long an experiment waits for further changes, counted from its last response. Pure. */
 import type { Change, Experiment, ExperimentCall } from '../recording/experiment-events.ts';
 import { isOtherState, STAMP, type Difference } from './differences.ts';
-import { placeOf, tableOf } from './encode.ts';
+import { placeOf, placeUsedBy, tableOf } from './encode.ts';
 import { unservedIn, type Judgement } from './judge.ts';
 import { holdsTime } from './left-locks.ts';
 import { callKey, isWrite, type NormalOutcome } from './normal-outcome.ts';
 import { comparesReads, hasJobs, isFaulted, isInsert, isRace, meetsJob, occurrencesOf } from './points.ts';
+import type { Cause } from './write-row.ts';
 
 export const RESPONSE_TIMEOUT_MS = 30_000;
 /** Most workers poll at least this often. */
@@ -138,10 +139,17 @@ function mayBePending({ beforeWorkers, responses }: Experiment, one: Difference)
 
 export const endsProcess = ({ action, hasCrashed }: Experiment): boolean => hasCrashed ?? action?.type === 'kill';
 
-/** Equal for two experiments that have left their work in the same places and states, so that it will go on alike. */
-export function tracesOf(experiment: Experiment): string {
+/**
+ * Equal for two experiments that have left their work in the same places and states, so that it will go on alike. Every write
+ * loses the row of a shared log in the same code, if the fault meets the statement that adds it.
+ */
+export function tracesOf(experiment: Experiment, causes: readonly Cause[] = []): string {
   const { write, responses, changes, action } = experiment;
   if (action?.isRetried) return `${write} retried ${changes.some(holdsTime)}`;
+  const isOwnLog = ({ isShared, places }: Cause): boolean =>
+    isShared === true && places[0] === (action && placeUsedBy(action.point));
+  if (action && causes.length > 0 && causes.every(isOwnLog))
+    return `${action.type} ${callKey(action.point)} ${responses.map(({ isAcknowledged }) => isAcknowledged)}`;
   const places = changes.map(({ op, store, table, cells }) => [
     [op, store, table],
     Object.values(cells).flatMap(({ isLabel, to }) => (isLabel ? to : [])),
