@@ -215,17 +215,17 @@ test.each([
 });
 
 test.each([
-  ['the request itself', [], 1],
-  ['a later callback', [call('POST /hook', { from: 'provider', to: 'api', isJob: true, connection: 1 })], 0],
-])('an error and a lasting cut are tried in %s: %j', (_, before, count) => {
-  const [rows, transaction] = [
-    [inserted('orders', { id: 1 })],
-    ['BEGIN', 'INSERT orders', 'COMMIT'].map((one) => call(one)),
-  ];
-  const notes = new Notes([{ request: 'POST /pay', appended: [] }]).learn(0, {
-    rows,
-    calls: [...before, ...transaction],
-  });
+  ['the request, behind a proxy', [false, false], 1],
+  ['a later callback', [true, true], 0],
+  ['a callback that has once come at the moment of the response', [true, false], 0],
+])('how often an error and a lasting cut are tried in %s', (_, areLater, count) => {
+  const rows = [inserted('orders', { id: 1 })];
+  const transaction = ['BEGIN', 'INSERT orders', 'COMMIT'].map((one) => call(one));
+  const notes = new Notes(WRITES);
+  for (const isLater of areLater) {
+    const inbound = call('POST /pay', { from: 'other', to: 'api', connection: 1, ...(isLater && { isJob: true }) });
+    notes.run({ write: 0, sent: [0] }, { rows, calls: [inbound, ...transaction] });
+  }
   const action = at('cut-before', call('COMMIT'));
   const retried = notes.run({ write: 0, sent: [0], action }, { rows, calls: [...transaction, ...transaction] });
   const normal = notes.experiments.normalOf(0);

@@ -86,9 +86,16 @@ export function cutsOf(normal: NormalOutcome): Action[] {
   });
 }
 
-/** Whether the write's response waits for the call. A provider that calls back later makes a request of its own. */
-const isAwaited = ({ calls }: NormalOutcome, call: UsualCall): boolean =>
-  !call.isJob && !calls.slice(0, calls.indexOf(call)).some((one) => one.isJob && isWrite(one) && one.to === call.from);
+/**
+ * Whether the write's response waits for the call. A provider that calls back later makes a request of its own. If that follows
+ * the response at once, it may look like a part of the write in some repeats.
+ */
+function isAwaited({ calls, repeats }: NormalOutcome, call: UsualCall): boolean {
+  const isJobIn = (usual: UsualCall, repeat: Experiment): boolean =>
+    repeat.calls.some((one) => one.isJob && callKey(one) === callKey(usual));
+  const callbacks = calls.slice(0, calls.indexOf(call)).filter((one) => isWrite(one) && one.to === call.from);
+  return !call.isJob && !callbacks.some((one) => repeats.slice(0, 2).some((repeat) => isJobIn(one, repeat)));
+}
 
 /** The SQL statements that change rows inside the request's transactions. Outside of one, an error does what a cut does. */
 export function errorsOf(normal: NormalOutcome): Action[] {
