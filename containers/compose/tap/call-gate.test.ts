@@ -310,31 +310,22 @@ test.each([
 });
 
 test.each([
-  ['COMMIT', '', 'COMMIT'],
-  ['BEGIN', '', 'BEGIN'],
-  ['ROLLBACK', '', '?'],
-  ['COMMIT', batch('COMMIT') + pg('S', ''), '?'],
-])('%#: a statement that is older than the gate is named by its own response', (tag, pipelined, command) => {
-  const { send, calls, decide } = connect();
-  const execute = pg('B', '\0S_1\0\0\0\0\0\0\0') + pg('E', '\0\0\0\0\0') + pg('S', '');
-  send('caller', pipelined + execute);
-  decide('pass');
-  send('callee', pg('2', '') + pg('C', `${tag}\0`) + pg('Z', 'I'));
-  send('caller', execute);
-  expect(calls()[1]?.command).toBe(command);
-});
-
-test.each([
-  [pg('I', ''), 'setup'],
-  [pg('C', 'DELETE 1\0'), 'write'],
-])('%#: a ping that asyncpg has prepared before the gate is no write, once it has had its response', (result, role) => {
-  const { send, calls, decide } = connect();
-  const execute = pg('B', '\0__asyncpg_stmt_1__\0\0\x01\0\x01\0\0\0\x01\0\x01') + pg('E', '\0\0\0\0\x01') + pg('S', '');
-  send('caller', execute);
-  decide('pass');
-  send('callee', pg('2', '') + result + pg('Z', 'T'));
-  send('caller', execute);
-  expect(calls().map((call) => call.role)).toEqual(['write', role]);
+  [pg('C', 'COMMIT\0'), '', { command: 'COMMIT' }],
+  [pg('C', 'BEGIN\0'), '', { command: 'BEGIN' }],
+  [pg('I', ''), '', { role: 'setup' }],
+  [pg('C', 'ROLLBACK\0'), '', { command: '?', role: 'write' }],
+  [pg('C', 'COMMIT\0'), batch('COMMIT') + pg('S', ''), { command: '?' }],
+])('%#: a statement that is older than the gate is named by its own response', (response, pipelined, expected) => {
+  // JDBC lists no formats for its parameters, and asyncpg one.
+  for (const formats of ['\0\0', '\0\x01\0\x01']) {
+    const { send, calls, decide } = connect();
+    const execute = pg('B', `\0S_1\0${formats}\0\0\0\0`) + pg('E', '\0\0\0\0\0') + pg('S', '');
+    send('caller', pipelined + execute);
+    decide('pass');
+    send('callee', pg('2', '') + response + pg('Z', 'I'));
+    send('caller', execute);
+    expect(calls()[1]).toMatchObject(expected);
+  }
 });
 
 test('a write does not end with the responses to what Npgsql sends ahead of it', () => {

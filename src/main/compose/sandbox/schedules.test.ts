@@ -16,7 +16,7 @@ type Job = { atMs: number; isScheduled: boolean; calls?: ExperimentCall[]; rows?
 async function learnBeside({ atMs, isScheduled, calls = [finish], rows = [entry] }: Job) {
   const seen = { rows: [comment, ...rows], calls: [store, ...calls] };
   const notes = new Notes([{ request: 'POST /comments', appended: [] }]).learn(0, seen);
-  const [whole] = notes.experiments.normalOf(0).repeats;
+  const whole = notes.run({ write: 0, sent: [0] }, seen);
   let idleWaits = 0;
   const attempt: Tester['attempt'] = async (plan, patience) => {
     const isSent = plan.sent.length > 0;
@@ -25,7 +25,7 @@ async function learnBeside({ atMs, isScheduled, calls = [finish], rows = [entry]
       const hasRun = waitedMs >= atMs && (isSent || isScheduled);
       const changes = notes.values.encode([...(isSent ? [comment] : []), ...(hasRun ? rows : [])]);
       const draft = {
-        ...whole!,
+        ...whole,
         ...plan,
         waitedMs,
         changes,
