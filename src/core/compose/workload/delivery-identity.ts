@@ -59,6 +59,7 @@ export function hasOwnIdentity(request: Captured, earlier: readonly Captured[]):
 
 const UNIX_TIME = /\b[12]\d{9}(?:\d{3})?\b/;
 
+export const isIdentityHeader = (name: string): boolean => IDENTITY_HEADER.test(name);
 export const isSignatureHeader = (name: string): boolean => /signature|hmac/i.test(name);
 
 export const signingTimeOf = ({ headers }: Captured): string | undefined =>

@@ -3,14 +3,13 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Client } from '#contract/contract.ts';
 import type { RecordedEvent } from '#core/compose/resilience/recording/events.ts';
 import { serviceOf } from '#core/compose/resilience/recording/recorder.ts';
+import { isIdentityHeader } from '#core/compose/workload/delivery-identity.ts';
 import { isDown, type NodeSnapshot } from '#core/shared/state/cluster-snapshot.ts';
 import type { Action } from '#core/compose/resilience/runner/run.ts';
 import type { SyntheticTraffic } from './synthetic-traffic.ts';
 
 type Context = { client: Client; signal: AbortSignal; traffic: SyntheticTraffic; record(event: RecordedEvent): void };
 type SendRound = Extract<Action, { type: 'send-round' }>;
-
-const IDEMPOTENCY_KEY = /^(?:x-)?idempotency-key$/i;
 
 export async function prepareRounds(
   { request, count }: Extract<Action, { type: 'prepare-rounds' }>,
@@ -38,7 +37,7 @@ async function sendCopies({ request: own, kind, gapMs }: SendRound, context: Con
   const { nodes } = await client.call('cluster.picture', undefined);
   const first = await request.prepare(nodes, signal);
   const second = kind === 'single' ? null : kind === 'different' ? await request.prepare(nodes, signal) : first;
-  const hasKey = Object.keys(first?.spec.headers ?? {}).some((name) => IDEMPOTENCY_KEY.test(name));
+  const hasKey = Object.keys(first?.spec.headers ?? {}).some(isIdentityHeader);
   // A session that has only one cart cannot have two copies ready.
   record({ type: 'round', atMs: Date.now(), own, kind: first && !second ? 'single' : kind, ...(hasKey && { hasKey }) });
   if (first === null) return;

@@ -30,19 +30,19 @@ export const raceTexts: Record<string, Text> = {
     '{places} perdió las actualizaciones de {count} de {total} {request} confirmados, mientras se solapaban',
   ],
   'resilience.weak.repeated-write.key': [
-    'Two {request} with the same Idempotency-Key, sent in turn, are both stored in {places}',
-    'Deux {request} successifs avec la même Idempotency-Key sont tous deux stockés dans {places}',
-    'Dos {request} seguidos con la misma Idempotency-Key se guardan ambos en {places}',
+    'Two {request} with the same Idempotency-Key or signed event, sent in turn, are both stored in {places}',
+    'Deux {request} successifs avec la même Idempotency-Key ou le même événement signé sont tous deux stockés dans {places}',
+    'Dos {request} seguidos con la misma Idempotency-Key o el mismo evento firmado se guardan ambos en {places}',
   ],
   'resilience.weak.repeated-write.key.partly': [
-    'Two {request} with the same Idempotency-Key, sent in turn, are stored once in {once}, but twice in {places}. If that only logs attempts, name it with --ignore-destination',
-    'Deux {request} successifs avec la même Idempotency-Key sont stockés une fois dans {once}, mais deux fois dans {places}. Si ce n’est qu’un journal des tentatives, indiquez-le avec --ignore-destination',
-    'Dos {request} seguidos con la misma Idempotency-Key se guardan una vez en {once}, pero dos veces en {places}. Si solo registra intentos, indíquelo con --ignore-destination',
+    'Two {request} with the same Idempotency-Key or signed event, sent in turn, are stored once in {once}, but twice in {places}. If that only logs attempts, name it with --ignore-destination',
+    'Deux {request} successifs avec la même Idempotency-Key ou le même événement signé sont stockés une fois dans {once}, mais deux fois dans {places}. Si ce n’est qu’un journal des tentatives, indiquez-le avec --ignore-destination',
+    'Dos {request} seguidos con la misma Idempotency-Key o el mismo evento firmado se guardan una vez en {once}, pero dos veces en {places}. Si solo registra intentos, indíquelo con --ignore-destination',
   ],
   'resilience.remedy.repeated-write.key': [
-    'Store the key under a unique constraint, in the same transaction as the write to {table}. For a known key, return the first response.',
-    'Stockez la clé sous une contrainte d’unicité, dans la même transaction que l’écriture dans {table}. Pour une clé connue, renvoyez la première réponse.',
-    'Guarde la clave con una restricción de unicidad, en la misma transacción que la escritura en {table}. Para una clave conocida, devuelva la primera respuesta.',
+    'Store the key or the event’s id under a unique constraint, in the same transaction as the write to {table}. For a known key, return the first response.',
+    'Stockez la clé ou l’identifiant de l’événement sous une contrainte d’unicité, dans la même transaction que l’écriture dans {table}. Pour une clé connue, renvoyez la première réponse.',
+    'Guarde la clave o el id del evento con una restricción de unicidad, en la misma transacción que la escritura en {table}. Para una clave conocida, devuelva la primera respuesta.',
   ],
   'resilience.remedy.race': [
     'Make the read and the write one atomic step: with a unique constraint, a conditional update, or a lock that all replicas share.',

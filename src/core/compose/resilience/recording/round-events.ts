@@ -6,6 +6,6 @@ export const roundFields = {
   own: z.number(),
   /** Two copies with one mark, `in-turn` or at once (`same`); two with `different` marks at once; or a `single` one. */
   kind: z.enum(['in-turn', 'same', 'different', 'single']),
-  /** Set if the request has an `Idempotency-Key`. */
+  /** Set if a header identifies the request: an idempotency key, a delivery id or a signature. */
   hasKey: z.literal(true).exactOptional(),
 };
