@@ -3,6 +3,7 @@ import type { Difference } from './differences.ts';
 import { tableOf } from './encode.ts';
 import { callKey, isWrite, type NormalOutcome, type UsualCall } from './normal-outcome.ts';
 import { hasJobs, isDelete, isInsert, isUpdatedByJob } from './points.ts';
+import { mayMoveJob } from './queue-keys.ts';
 
 /** Simultaneous requests may share one job, and so leave fewer finished ones. A job that is lost shows in its other results. */
 export function isMerged(normal: NormalOutcome, { op, type, seen, table }: Difference): boolean {
@@ -35,6 +36,26 @@ export function isBypassed(normal: NormalOutcome, unserved: readonly UsualCall[]
     !hasOtherQueue &&
     work.length > 0 &&
     work.every((call) => !unserved.includes(call))
+  );
+}
+
+/**
+ * The same for a queue in Redis that keeps its finished jobs. Its calls do not name their job, so of two that were to be queued,
+ * one without a visible result could be lost.
+ */
+export function isSwept(normal: NormalOutcome, unserved: readonly UsualCall[], { store }: Difference): boolean {
+  const isMove = (call: UsualCall): boolean => call.to === store && mayMoveJob(call);
+  const { job = [], request = [] } = Object.groupBy(normal.calls.filter(isWrite), ({ isJob }) =>
+    isJob ? 'job' : 'request',
+  );
+  const [enqueue, second] = request.filter(isMove);
+  const workers = new Set(job.filter(isMove).map(({ from }) => from));
+  return (
+    enqueue !== undefined &&
+    second === undefined &&
+    unserved.includes(enqueue) &&
+    job.some(({ from, to }) => workers.has(from) && to !== store) &&
+    job.every((call) => !workers.has(call.from) || isMove(call) || !unserved.includes(call))
   );
 }
 

@@ -13,7 +13,7 @@ import {
 } from './differences.ts';
 import { placeOf, tableOf } from './encode.ts';
 import { isWithdrawn, recordsIn } from './failure-records.ts';
-import { isBypassed, isMerged, isOnlyUnfinished } from './job-entries.ts';
+import { isBypassed, isMerged, isOnlyUnfinished, isSwept } from './job-entries.ts';
 import { keepsAmount } from './kept-amounts.ts';
 import { lastingCallIn } from './lasting-calls.ts';
 import { auditLogsIn, isLoggedDelivery, requestLogsIn } from './log-tables.ts';
@@ -145,7 +145,8 @@ export function judgeSingle(normal: NormalOutcome, experiment: Experiment): Judg
     if (experiment.sent.length > 1 && isLoggedDelivery(normal, difference)) return false;
     // If every usual call was served, a queue's entries and the write's own new rows differ only by counting attempts.
     const isShort = unserved.some(({ to }) => to === difference.store);
-    if (normal.isInQueue(difference)) return isShort && difference.type === 'missing';
+    if (normal.isInQueue(difference))
+      return isShort && difference.type === 'missing' && !isSwept(normal, unserved, difference);
     if (isBypassed(normal, unserved, difference)) return false;
     if (isJobRow(normal, difference))
       return difference.type === 'missing' && unserved.some(({ command }) => command === `INSERT ${difference.table}`);

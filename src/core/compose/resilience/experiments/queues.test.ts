@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { at, call, inserted, Notes, updated } from './experiments.testing.ts';
 
 const inRedis = (command: string) => call(command, { from: 'worker', to: 'redis', isJob: true });
@@ -32,4 +32,41 @@ test.each([
   notes.run({ write: 0, sent: [0, 0] }, normal);
   const race = { write: 0, sent: [0, 0], action: at('hold', toRedis('SADD')) };
   expect(notes.experiments.judge(notes.run(race, { rows: [member('a'), member('b')] })).kind).toBe(kind);
+});
+
+describe('a request whose job was never queued, in a Redis that keeps finished jobs', () => {
+  const inWorker = (command: string, to = 'db') => call(command, { from: 'worker', to, isJob: true, connection: 1 });
+  const [store, enqueue] = [call('INSERT runs'), call('EVALSHA', { to: 'redis' })];
+  const [take, work] = [inWorker('EVALSHA', 'redis'), inWorker('INSERT ranks')];
+  const [run, rank, entry] = [
+    inserted('runs', { id: 1 }),
+    inserted('ranks', { id: 1 }),
+    inserted('redis.jobs', { key: 'jobs' }),
+  ];
+
+  test.each([
+    ['passes once a sweep has done the work', [enqueue, take, work], [rank], [work], null],
+    ['fails without that', [enqueue, take, work], [], [], 'partial-write'],
+    ['fails if the job has no visible result', [enqueue, take], [], [], 'partial-write'],
+    ['fails if it had a second job', [enqueue, enqueue, take, work], [rank], [work], 'partial-write'],
+    [
+      'fails if the sweep leaves out a count',
+      [enqueue, take, work, inWorker('INCR', 'redis')],
+      [rank],
+      [work],
+      'partial-write',
+    ],
+  ])('%s', (_, usual, swept, later, kind) => {
+    const results = usual.includes(work) ? [rank] : [];
+    const notes = new Notes([{ request: 'POST /runs', appended: [] }]);
+    notes.learn(0, { rows: [run, entry, ...results], calls: [store, ...usual] });
+    const seen = {
+      rows: [run, ...swept],
+      calls: [store, { ...enqueue, isUnserved: true as const }, ...later],
+      statuses: [503],
+    };
+    expect(notes.experiments.judge(notes.run({ write: 0, sent: [0], action: at('kill', enqueue) }, seen)).kind).toBe(
+      kind,
+    );
+  });
 });
