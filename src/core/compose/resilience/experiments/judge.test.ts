@@ -170,6 +170,18 @@ describe('a call to a service that cannot be read', () => {
     expect(kindUnderCut(usual, { rows: [], calls: [{ ...served, isUnserved: true }], statuses: [503] })).toBeNull();
   });
 
+  test.each([
+    ['has sent a webhook before', [call('POST /hook', { from: 'pay', to: 'api' })], [], 'repeated-write'],
+    ['passes it on', [], [call('POST /ledger', { from: 'pay', to: 'ledger' })], null],
+    ['has a database that is read', [call('INSERT payments', { from: 'pay' })], [], null],
+  ])('is served twice by one that %s', (_, before, after, kind) => {
+    const seen = (...charges: ReturnType<typeof charge>[]) => ({
+      rows: [order(7)],
+      calls: [...before, ...charges, ...after],
+    });
+    expect(kindUnderCut(() => seen(charge()), seen(charge(), charge()))).toBe(kind);
+  });
+
   test('may be repeated with a generated key in its body, but not with a new one', () => {
     const generated = () => normal({ hash: `key ${(ticks += 1)}` })();
     expect(kindUnderCut(generated, twice())).toBeNull();

@@ -176,16 +176,26 @@ export class NormalOutcome {
     return this.setting.keyStores.includes(call.to) || this.setting.shortLived?.includes(placeUsedBy(call)) === true;
   }
 
-  /** Whether the service is neither a store that is read, nor passes the write on to one. */
-  isUnreadable(service: string): boolean {
-    return !this.setting.stores.includes(service) && !this.calls.some((call) => call.from === service && isWrite(call));
+  /**
+   * Whether the service is neither a store that is read, nor passes the write on to one. A webhook that it has sent before the call
+   * at `index` passes nothing of that call on.
+   */
+  isUnreadable(service: string, index = -1): boolean {
+    const { stores } = this.setting;
+    const passesOn = (call: UsualCall, at: number): boolean =>
+      isWrite(call) && (at > index || stores.includes(call.to));
+    return !stores.includes(service) && !this.calls.some((call, at) => call.from === service && passesOn(call, at));
   }
 
   /** The writes to unreadable services. They are compared by how often they are served. */
   get counted(): UsualCall[] {
-    return this.calls.filter(({ write, to: store, command }) => {
+    return this.calls.filter(({ write, to: store, command }, index) => {
       const name = command ?? '';
-      return write && this.isUnreadable(store) && !this.#isIgnored(`${store}: ${name}`, { store, name, kind: 'table' });
+      return (
+        write &&
+        this.isUnreadable(store, index) &&
+        !this.#isIgnored(`${store}: ${name}`, { store, name, kind: 'table' })
+      );
     });
   }
 

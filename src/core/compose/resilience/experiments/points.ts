@@ -166,7 +166,7 @@ export function messageInDoubt(normal: NormalOutcome, experiment: Experiment): U
 /** Whether the unit may hold a part of the outcome. A cache does not, nor does a time of last use. */
 export function matters(normal: NormalOutcome, { calls, last }: Unit): boolean {
   const { effect, touched, setting } = normal;
-  if (!setting.stores.includes(last.to)) return normal.isUnreadable(last.to);
+  if (!setting.stores.includes(last.to)) return normal.isUnreadable(last.to, normal.calls.indexOf(last));
   if (normal.isQueue(last.to)) return hasJobs(normal) || normal.mayWriteBesideQueue(last);
   // Reads cannot say in which store the outcome lies that they stand for.
   if (normal.repeats[1]?.shown && calls.some((call) => normal.mayExpire(call))) return true;
