@@ -55,6 +55,7 @@ test.each([
   [false, 'touches its session', [update('django_session', 'data'), { ...update('users', 'vu_le'), isTouch: true }]],
   [false, 'fills a cache', [{ protocol: 'redis', command: 'SETEX', write: 'idempotent' }]],
   [false, 'coincides with a webhook', [INSERT, { ...WEBHOOK, endedUs: 18 }]],
+  [true, 'adds a row through its own API', [INSERT, { ...WEBHOOK, from: 'web', askedUs: 12, endedUs: 18 }]],
   [true, 'adds a row after a webhook', [INSERT, { ...WEBHOOK, endedUs: 12 }]],
   [false, 'coincides with a job', [INSERT, { ...INSERT, askedUs: 99 }]],
 ] as const)('needs consent is %s for a GET that %s', (isWrite, _, calls) => {

@@ -179,7 +179,7 @@ export class Notebook {
     const isOfRead = (call: ObservedRequest): boolean =>
       (own.has(call) || callsOutside(call)) && spansAt(call.askedUs).every(({ isRead }) => isRead);
     // A service of the project may send a webhook while the smoke test polls for its result.
-    const callbacks = observed.filter(({ protocol, write }) => protocol === 'http' && write !== undefined);
+    const callbacks = observed.filter(({ protocol, write, from, to }) => protocol === 'http' && write && from !== to);
     const isOfCallback = (node: string, { from, askedUs }: ObservedRequest): boolean =>
       from === node &&
       callbacks.some((one) => one.to === node && one.askedUs <= askedUs && askedUs <= (one.endedUs ?? 0));
