@@ -17,6 +17,8 @@ const RECEIVER_PATH = /^[^?]*(?:web|\/)hooks?(?:\/[a-z_-]*)*(?:\?|$)/i;
 
 const OWN_IDS_MAX = 3;
 
+export const isIdentityHeader = (name: string): boolean => IDENTITY_HEADER.test(name);
+
 const isSupplied = (id: string, { startUs }: Captured, earlier: readonly Captured[]): boolean =>
   earlier.some((other) => other.startUs < startUs && other.response.body?.includes(id));
 
@@ -41,7 +43,7 @@ function namesOwnRecord(name: string, target: string): boolean {
 /** An id counts unless one of the `earlier` responses supplied it. */
 export function hasOwnIdentity(request: Captured, earlier: readonly Captured[]): boolean {
   const { headers, body, target } = request;
-  if (headers.some(([name]) => IDENTITY_HEADER.test(name))) return true;
+  if (headers.some(([name]) => isIdentityHeader(name))) return true;
   const fields = Object(parseJson(body)) as Record<string, unknown>;
   // GraphQL and other RPC interfaces nest their arguments.
   if (IDEMPOTENCY_ENTRY.test(body)) return true;
@@ -59,7 +61,6 @@ export function hasOwnIdentity(request: Captured, earlier: readonly Captured[]):
 
 const UNIX_TIME = /\b[12]\d{9}(?:\d{3})?\b/;
 
-export const isIdentityHeader = (name: string): boolean => IDENTITY_HEADER.test(name);
 export const isSignatureHeader = (name: string): boolean => /signature|hmac/i.test(name);
 
 export const signingTimeOf = ({ headers }: Captured): string | undefined =>
@@ -69,7 +70,7 @@ export const signingTimeOf = ({ headers }: Captured): string | undefined =>
 export const hasExpiringSignature = (request: Captured): boolean =>
   !request.sign && request.headers.some(([name]) => isSignatureHeader(name)) && signingTimeOf(request) !== undefined;
 
-const isIdHeader = (name: string): boolean => IDENTITY_HEADER.test(name) && !isSignatureHeader(name);
+const isIdHeader = (name: string): boolean => isIdentityHeader(name) && !isSignatureHeader(name);
 
 /**
  * The sets of fields that may tell this request from another of its kind, beside its headers. An id that no response has supplied
