@@ -14,9 +14,9 @@ import { runHook } from './docker-engine-hooks.ts';
 import { nullIfUnknown, ignoreNotModified } from './docker-errors.ts';
 import { addressesIn, readContainer, readProjects } from './docker-engine-project-container.ts';
 import { STORE_CLIENT_LABEL } from './docker-engine-store-clients.ts';
-import { dockerLogs, dockerStats, dockerStream, untilAborted } from './docker-engine-streams.ts';
+import { containerEvents, dockerLogs, dockerStats, untilAborted, wasOomKilled } from './docker-engine-streams.ts';
+import { withOomFirst } from './docker-events.ts';
 import type { LogLine, LogOptions, NodeStats } from '../engine.ts';
-import { LineSplitter, parseJsonLine } from '../line-splitter.ts';
 
 const LIMIT_MS = 60_000;
 /** Timeout of a health check. A check that takes longer counts as failed. */
@@ -186,7 +186,10 @@ export class DockerProjects {
     const ended = new AbortController();
     const until = AbortSignal.any([signal, ended.signal]);
     const follow = async (label: string, onOpen?: () => void) => {
-      for await (const { Action = '', Actor } of this.#events({ label: [`${label}=${project}`] }, until, onOpen))
+      const events = containerEvents(this.#client, { label: [`${label}=${project}`] }, until, onOpen);
+      for await (const { Action = '', Actor } of withOomFirst(events, (exit) =>
+        wasOomKilled(this.#client, exit, until),
+      ))
         if (!LEAVES_STATE.test(Action)) onChange(Action === 'start' ? Actor?.ID : undefined);
     };
     // A Docker filter matches only containers that have all of its labels. To match either label, open one stream for
@@ -204,20 +207,8 @@ export class DockerProjects {
     onRun: (id: string, hasStarted: boolean) => void,
   ): Promise<void> {
     const filters = { event: ['start', 'die', 'died'], label: [`${COMPOSE_LABELS.project}=${project}`] };
-    for await (const { Action, Actor } of this.#events(filters, signal))
+    for await (const { Action, Actor } of containerEvents(this.#client, filters, signal))
       if (Actor?.ID !== undefined) onRun(Actor.ID, Action === 'start');
-  }
-
-  async *#events(
-    filters: { label: string[]; event?: string[] },
-    signal: AbortSignal,
-    onOpen?: () => void,
-  ): AsyncGenerator<{ Action?: string; Actor?: { ID?: string } }> {
-    const { docker, call } = this.#client;
-    const open = () => call(docker.getEvents({ filters: { type: ['container'], ...filters } }));
-    const lines = new LineSplitter();
-    for await (const line of dockerStream(signal, open, (bytes) => lines.push(bytes), onOpen))
-      yield parseJsonLine(line) ?? {};
   }
 
   /**

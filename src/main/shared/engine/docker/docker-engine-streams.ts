@@ -4,17 +4,19 @@ import type Docker from 'dockerode';
 import { OrreryError } from '#protocol/errors.ts';
 import { isUnresponsive, type DockerClient } from './docker-engine-client.ts';
 import { dockerError } from './docker-errors.ts';
-import { DOCKER_EVENTS, DockerEventDecoder } from './docker-events.ts';
+import { DOCKER_EVENTS, DockerEventDecoder, withOomFirst, type RawEvent } from './docker-events.ts';
 import { DockerLogDecoder, isAfter } from './docker-logs.ts';
 import { parseStats } from './docker-stats.ts';
 import type { EngineEvent, LogLine, LogOptions, NodeStats } from '../engine.ts';
-import type { LabelKeys } from '../engine-names.ts';
-import { LineSplitter } from '../line-splitter.ts';
+import { nodeOfLabels, type LabelKeys } from '../engine-names.ts';
+import { LineSplitter, parseJsonLine } from '../line-splitter.ts';
 import { pause } from '../concurrency.ts';
 
 /** Number of recent lines to request when a log stream is reopened, so that lines written in between are not missed. */
 const LAST_LINES = 100;
 const STATE_POLL_MS = 100;
+/** How long after an exit the engine may still report its OOM kill. A busy machine needs about a tenth of this. */
+const OOM_LAG_MS = 500;
 
 /**
  * Streams the events of all nodes over one connection. Returns only when `signal` aborts; if the stream ends for any
@@ -28,14 +30,42 @@ export async function* dockerEvents(
 ): AsyncGenerator<EngineEvent> {
   const decoder = new DockerEventDecoder(keys);
   // Filter by label in the decoder, not in this request. In Podman, a label filter without a value matches no events.
-  const filters = { type: ['container' as const], event: DOCKER_EVENTS };
-  yield* dockerStream(
+  const events = containerEvents(client, { event: DOCKER_EVENTS }, signal, onListening);
+  const isOomOfNode = async (exit: RawEvent): Promise<boolean> =>
+    nodeOfLabels(keys, exit.Actor?.Attributes) !== null && wasOomKilled(client, exit, signal);
+  for await (const event of withOomFirst(events, isOomOfNode)) yield* decoder.decode(event);
+  if (!signal.aborted) throw new OrreryError('engine-unavailable', { reason: 'it closed its event stream' });
+}
+
+/** Streams the engine's events of containers, which come as one JSON object per line. */
+export function containerEvents(
+  { docker, call }: DockerClient,
+  filters: { label?: string[]; event?: string[] },
+  signal: AbortSignal,
+  onListening?: () => void,
+): AsyncGenerator<RawEvent> {
+  const lines = new LineSplitter();
+  return dockerStream(
     signal,
-    () => client.call(client.docker.getEvents({ filters })),
-    (chunk) => decoder.push(chunk),
+    () => call(docker.getEvents({ filters: { type: ['container'], ...filters } })),
+    (chunk) => lines.push(chunk).flatMap((line) => parseJsonLine(line) ?? []),
     onListening,
   );
-  if (!signal.aborted) throw new OrreryError('engine-unavailable', { reason: 'it closed its event stream' });
+}
+
+/** Waits for the OOM flag of a container that has exited. False if it has been removed or restarted meanwhile. */
+export async function wasOomKilled(
+  { docker, call }: DockerClient,
+  { Actor }: RawEvent,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const container = docker.getContainer(Actor?.ID ?? '');
+  for (let waitedMs = 0; ; waitedMs += STATE_POLL_MS) {
+    const inspected = await call(container.inspect()).catch(() => null);
+    if (inspected?.State.OOMKilled) return true;
+    if (inspected?.State.Running !== false || waitedMs >= OOM_LAG_MS || signal.aborted) return false;
+    await pause(STATE_POLL_MS, signal);
+  }
 }
 
 /**

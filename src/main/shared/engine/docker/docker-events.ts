@@ -1,8 +1,7 @@
-/** Decodes the engine's event stream, which has one JSON object per line. Does no I/O. */
+/** Turns the engine's events into those of nodes. Does no I/O. */
 import type { EngineEvent } from '../engine.ts';
 import { keyOf, nodeOfLabels } from '../engine-names.ts';
 import type { LabelKeys } from '../engine-names.ts';
-import { LineSplitter, parseJsonLine } from '../line-splitter.ts';
 
 /** Maps the engine's event names to Orrery's event types. `died` and `remove` are Podman's names. */
 const TYPES: Record<string, 'started' | 'paused' | 'unpaused' | 'removed' | 'exited' | 'oom'> = {
@@ -21,7 +20,7 @@ const SIGKILL = '9';
 /** How long the engine's container list may lag behind an exit event, even on a busy machine. */
 const LIST_LAG_MS = 30_000;
 
-type RawEvent = {
+export type RawEvent = {
   Type?: string;
   Action?: string;
   /** Podman's name for `Action`. */
@@ -31,9 +30,30 @@ type RawEvent = {
   timeNano?: number;
 };
 
+const actionOf = ({ Action, status }: RawEvent): string => Action ?? status ?? '';
+
+/**
+ * Docker reports an OOM kill and its exit independently, so the exit may come first. For an exit by SIGKILL that no event
+ * has explained, this asks `wasOomKilled`, and puts the OOM event before it.
+ */
+export async function* withOomFirst(
+  events: AsyncIterable<RawEvent> | Iterable<RawEvent>,
+  wasOomKilled: (exit: RawEvent) => Promise<boolean>,
+): AsyncGenerator<RawEvent> {
+  const explained = new Set<string>();
+  for await (const event of events) {
+    const [action, { ID: id = '', Attributes: attributes } = {}] = [actionOf(event), event.Actor];
+    const type = TYPES[action];
+    if (action === 'kill' || type === 'oom') explained.add(id);
+    else if (type === 'started' || type === 'removed') explained.delete(id);
+    const isUnexplained = type === 'exited' && attributes?.['exitCode'] === '137' && !explained.has(id);
+    if (isUnexplained && (await wasOomKilled(event))) yield { ...event, Action: 'oom' };
+    yield event;
+  }
+}
+
 export class DockerEventDecoder {
   #keys: LabelKeys;
-  #lines = new LineSplitter();
   /**
    * Ids of containers that ran out of memory and have not exited yet. The engine sends separate events for the OOM and
    * the exit.
@@ -46,17 +66,12 @@ export class DockerEventDecoder {
     this.#keys = keys;
   }
 
-  push(chunk: Uint8Array): EngineEvent[] {
-    return this.#lines.push(chunk).flatMap((line) => this.#decode(line));
-  }
-
-  #decode(line: string): EngineEvent[] {
-    const raw: RawEvent | null = parseJsonLine(line);
-    const node = nodeOfLabels(this.#keys, raw?.Actor?.Attributes);
-    if (!raw || !node) return [];
+  decode(raw: RawEvent): EngineEvent[] {
+    const node = nodeOfLabels(this.#keys, raw.Actor?.Attributes);
+    if (!node) return [];
     const id = raw.Actor?.ID ?? '';
     const atMs = raw.timeNano === undefined ? (raw.time ?? 0) * 1_000 : Math.round(raw.timeNano / 1e6);
-    const action = raw.Action ?? raw.status ?? '';
+    const action = actionOf(raw);
     // A `kill` event has no exit code. Use 137 for SIGKILL, and otherwise -1 (unknown).
     const { signal, exitCode = signal === SIGKILL ? 137 : -1 } = raw.Actor?.Attributes ?? {};
     // Report the exit as soon as a SIGKILL is sent. The engine's `die` event comes only later, after it has torn down

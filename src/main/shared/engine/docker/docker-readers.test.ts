@@ -2,7 +2,9 @@
 import { describe, expect, test, vi } from 'vitest';
 import { dockerError } from './docker-errors.ts';
 import { createOptions } from './docker-engine-nodes.ts';
-import { DockerEventDecoder, ReportedExits } from './docker-events.ts';
+import type { DockerClient } from './docker-engine-client.ts';
+import { dockerEvents } from './docker-engine-streams.ts';
+import { ReportedExits } from './docker-events.ts';
 import { DockerLogDecoder, isAfter } from './docker-logs.ts';
 import { followProgress, PullBytes } from './docker-progress.ts';
 import { parseStats } from './docker-stats.ts';
@@ -80,42 +82,48 @@ describe('events', () => {
     `${JSON.stringify({ Type: 'container', Action, Actor: { ID: 'x', Attributes: { ...labels, ...more } }, timeNano: 5e9 })}\n`;
   const node = { cluster: 'c', run: 'r', node: 'worker-1', role: 'worker' };
 
-  test('chunks that split a line in the middle are joined', () => {
-    const decoder = new DockerEventDecoder(labelKeys('dev.orrery'));
-    const bytes = Buffer.from(event('start') + event('die', { exitCode: '137' }));
-    const seen = [...bytes].flatMap((byte) => decoder.push(Uint8Array.of(byte)));
-    expect(seen).toEqual([
-      { ...node, type: 'started', atMs: 5_000 },
-      { ...node, type: 'exited', atMs: 5_000, exitCode: 137, outOfMemory: false },
-    ]);
+  const ended = event('die', { exitCode: '137' });
+  const exited = { ...node, type: 'exited', atMs: 5_000, exitCode: 137, outOfMemory: false };
+
+  /** `states` are the responses to the inspect calls; after them, the container is gone. */
+  async function eventsIn(text: string, states: object[] = []) {
+    const abort = new AbortController();
+    function* bytes() {
+      for (const byte of Buffer.from(text)) yield Uint8Array.of(byte);
+      abort.abort();
+    }
+    const inspect = async () => ({ State: states.shift() ?? (await Promise.reject(new Error('no such container'))) });
+    const docker = { getEvents: bytes, getContainer: () => ({ inspect }) };
+    const client = { docker, call: (result: unknown) => result } as unknown as DockerClient;
+    return Array.fromAsync(dockerEvents(client, labelKeys('dev.orrery'), abort.signal));
+  }
+  const causesIn = async (...args: Parameters<typeof eventsIn>) =>
+    (await eventsIn(...args)).map((one) => (one.type === 'exited' ? one.outOfMemory : one.type));
+
+  test('chunks that split a line in the middle are joined', async () => {
+    expect(await eventsIn(event('start') + ended)).toEqual([{ ...node, type: 'started', atMs: 5_000 }, exited]);
   });
 
-  test('an out-of-memory kill is reported once, with the exit', () => {
-    const decoder = new DockerEventDecoder(labelKeys('dev.orrery'));
-    const text = event('oom') + event('die', { exitCode: '137' }) + event('start') + event('die', { exitCode: '1' });
-    const seen = decoder.push(Buffer.from(text));
-    expect(seen.map((one) => (one.type === 'exited' ? one.outOfMemory : one.type))).toEqual([true, 'started', false]);
+  test('an out-of-memory kill is reported once, with the exit', async () => {
+    const text = event('oom') + ended + event('start') + event('die', { exitCode: '1' });
+    expect(await causesIn(text)).toEqual([true, 'started', false]);
   });
 
-  test('an out-of-memory event does not carry over to the next run', () => {
-    const decoder = new DockerEventDecoder(labelKeys('dev.orrery'));
-    const ended = event('die', { exitCode: '137' });
-    const seen = decoder.push(Buffer.from(ended + event('oom') + event('start') + ended));
-    expect(seen.map((one) => (one.type === 'exited' ? one.outOfMemory : one.type))).toEqual([false, 'started', false]);
+  test('an out-of-memory kill that follows its exit counts for that run, and not for the next', async () => {
+    const states = [false, true].map((OOMKilled) => ({ Running: false, OOMKilled }));
+    expect(await causesIn(ended + event('oom') + event('start') + ended, states)).toEqual([true, 'started', false]);
   });
 
-  test('a SIGKILL is reported as one exit, and other signals are ignored', () => {
-    const decoder = new DockerEventDecoder(labelKeys('dev.orrery'));
-    const ended = event('kill', { signal: '9' }) + event('die', { exitCode: '137' });
-    const seen = decoder.push(Buffer.from(event('kill', { signal: '15' }) + ended + event('start') + ended));
-    const exited = { ...node, type: 'exited', atMs: 5_000, exitCode: 137, outOfMemory: false };
+  test('a SIGKILL is reported as one exit without waiting, and other signals are ignored', async () => {
+    const [killed, states] = [event('kill', { signal: '9' }) + ended, [{ Running: false }]];
+    const seen = await eventsIn(event('kill', { signal: '15' }) + killed + event('start') + killed, states);
     expect(seen).toEqual([exited, { ...node, type: 'started', atMs: 5_000 }, exited]);
+    expect(states).toHaveLength(1);
   });
 
-  test('skips foreign events and invalid JSON', () => {
-    const decoder = new DockerEventDecoder(labelKeys('dev.orrery'));
+  test('skips foreign events and invalid JSON', async () => {
     const foreign = '{"Action":"die","Actor":{"Attributes":{"name":"db"}}}\nnot json\n\n';
-    expect(decoder.push(Buffer.from(foreign + event('exec_start')))).toEqual([]);
+    expect(await eventsIn(foreign + event('exec_start'))).toEqual([]);
   });
 });
 
