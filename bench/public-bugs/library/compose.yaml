@@ -1,0 +1,17 @@
+name: library-${V}
+services:
+  db: { extends: { file: ../common.yaml, service: db }, volumes: [/tmp] }
+  api:
+    image: ${ORRERY_IMAGE}
+    extends: { file: ../common.yaml, service: node }
+    command: library/api.js
+    restart: unless-stopped
+    depends_on: { db: { condition: service_healthy } }
+    healthcheck: { test: [CMD, bash, -c, ': </dev/tcp/127.0.0.1/8000'], interval: 2s, retries: 60 }
+    ports: ['127.0.0.1:47310:8000']
+  worker:
+    image: ${ORRERY_IMAGE}
+    extends: { file: ../common.yaml, service: node }
+    command: library/worker.js
+    restart: unless-stopped
+    depends_on: { api: { condition: service_healthy } }
