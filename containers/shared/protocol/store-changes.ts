@@ -36,7 +36,7 @@ export type TrackingAction =
   | { type: 'locks' }
   | { type: 'rows'; table: string }
   | ({ type: 'add' } & Addition)
-  | { type: 'pause' | 'fail'; ms: number }
+  | { type: 'pause' | 'fail' | 'expire'; ms: number }
   | { type: 'save' | 'restore'; state: number };
 
 export type TrackingRequest = {

@@ -166,6 +166,18 @@ class RedisTracker implements Tracker {
     });
   }
 
+  expire(ms: number): Promise<void> {
+    return this.#using(async (send) => {
+      await this.#refresh(send);
+      const isDue = (id: Id): boolean => {
+        const { value } = this.#written.get(id) ?? { value: this.#baseline.get(id) };
+        return (value?.expiry?.realMs ?? Infinity) <= Date.now() + ms;
+      };
+      const due = [...new Set([...this.#expiring, ...this.#written.keys()])].filter(isDue).map(placeOf);
+      await Promise.all(due.flatMap(({ database, key }) => [send('SELECT', database), send('DEL', key)]));
+    });
+  }
+
   /** False if a watched key has changed. Blocked consumers are served only after the transaction, and see no missing key. */
   async #write(send: Send, desired: Map<Id, Value | null>, remainingMs: (value: Value) => number): Promise<boolean> {
     const commands = [...desired].flatMap(([id, value]): Command[] => {

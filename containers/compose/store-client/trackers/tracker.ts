@@ -47,6 +47,7 @@ export type Tracker = {
   add?(addition: Addition): Promise<void>;
   pause?(ms: number): Promise<void>;
   fail?(ms: number): Promise<void>;
+  expire?(ms: number): Promise<void>;
   /** Whether any session is waiting for a lock. */
   hasLockWait?(): Promise<boolean>;
   /** As of the last call. A store of keys has none. */

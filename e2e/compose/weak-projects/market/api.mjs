@@ -9,6 +9,7 @@ import { cinemaRoutes } from './cinema.mjs';
 import { clinicRoutes } from './clinic.mjs';
 import { clubRoutes } from './club.mjs';
 import { created, first, isFixed, isUnavailable, onReplica, sql, transaction } from './database.mjs';
+import { depotRoutes } from './depot.mjs';
 import { dinerRoutes } from './diner.mjs';
 import { forumRoutes } from './forum.mjs';
 import { guestbookRoutes } from './guestbook.mjs';
@@ -67,6 +68,7 @@ const routes = {
   ...billingRoutes,
   ...cinemaRoutes,
   ...clinicRoutes,
+  ...depotRoutes,
   ...dinerRoutes,
   ...printshopRoutes,
   ...salonRoutes,

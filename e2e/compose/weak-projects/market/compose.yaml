@@ -70,7 +70,7 @@ services:
     depends_on: { db: { condition: service_healthy } }
   redis:
     <<: *db
-    profiles: [studio, printshop]
+    profiles: [studio, printshop, depot]
     entrypoint: ['/usr/bin/redis-server', '--protected-mode', 'no', '--save', '']
     environment: {}
     healthcheck: { disable: true }

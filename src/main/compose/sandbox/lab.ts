@@ -135,7 +135,8 @@ class Trial {
   }
 
   #cutAgain(call: ExperimentCall): GateVerdict {
-    if (this.#hold.later >= CUTS_MAX || this.#inFlight === 0) return 'pass';
+    const hasEnded = this.#plan.action?.isProbe ? this.#respondedMs.length > 0 : this.#inFlight === 0;
+    if (this.#hold.later >= CUTS_MAX || hasEnded) return 'pass';
     [call.isUnserved, this.#isInForce] = [true, true];
     return 'cut-before';
   }
@@ -330,6 +331,7 @@ class Trial {
   async #shown(): Promise<Change[] | null> {
     const { reads } = this.#before;
     if (reads === null) return null;
+    if (this.#plan.action?.expiresMs !== undefined) await this.#bench.stores.expire(this.#plan.action.expiresMs);
     await this.#bench.gates.flush();
     this.#isObserving = true;
     const after = await this.#bench.writes.read(this.#plan.write);

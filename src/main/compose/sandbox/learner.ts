@@ -21,6 +21,7 @@ import {
   hasStrayCalls,
   mayBeTimer,
   ownTablesOf,
+  sharedTimersAmong,
   timersBeside,
   timersIn,
 } from '#core/compose/resilience/experiments/stray-calls.ts';
@@ -129,6 +130,7 @@ export class Learner {
       return this.#learnAsPrompt(write, drained);
     if (hasStrayCalls(normal, [first, idle, second]) && (await this.#findsBackground()))
       return this.#learn(write, drained);
+    if (this.#addSharedTimers(normal)) return this.#learn(write, drained);
     if (changesOf(normal).length === 0 && this.#readBack(write, normal)) return this.#learn(write, drained);
     if (normal.lateMs > (mayBeLate ? POLL_PERIOD_MS : SLOW_PERIOD_MS)) {
       this.#idleMs = Math.max(this.#idleMs, SLOW_PERIOD_MS, normal.lateMs);
@@ -267,6 +269,15 @@ export class Learner {
     const timers = timersIn(early, late, [...this.#usualWrites, ...own]).filter(
       (call) => isToDatabase(call) && !gates.background.has(callKey(call)),
     );
+    for (const call of timers) gates.background.add(callKey(call));
+    return this.#recordBackground(timers);
+  }
+
+  #addSharedTimers({ calls }: NormalOutcome): boolean {
+    const { gates, late, setting } = this.#context.bench;
+    const known = new Set([...gates.background, ...late.polls.keys(), ...this.#usualWrites.map(callKey)]);
+    const jobs = calls.filter((call) => call.isJob && tableWrittenBy(setting, call) && !known.has(callKey(call)));
+    const timers = sharedTimersAmong(jobs, pollsOf(this.#context.bench));
     for (const call of timers) gates.background.add(callKey(call));
     return this.#recordBackground(timers);
   }

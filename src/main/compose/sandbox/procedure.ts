@@ -6,8 +6,8 @@ import { checkCutOf, readCutsOf, repeatedReadCutOf } from '#core/compose/resilie
 import { mayFollow, type TimedCall } from '#core/compose/resilience/experiments/late-jobs.ts';
 import { mayLockOut } from '#core/compose/resilience/experiments/left-locks.ts';
 import { pairsOf, unpreparedPairsOf } from '#core/compose/resilience/experiments/pairs.ts';
-import { endsProcess, RESPONSE_TIMEOUT_MS } from '#core/compose/resilience/experiments/patience.ts';
-import { cacheCutsOf } from '#core/compose/resilience/experiments/cache-points.ts';
+import { ARRIVAL_MS, endsProcess, RESPONSE_TIMEOUT_MS } from '#core/compose/resilience/experiments/patience.ts';
+import { cacheCutsOf, invalidationCutsOf } from '#core/compose/resilience/experiments/cache-points.ts';
 import { killsOf } from '#core/compose/resilience/experiments/kill-points.ts';
 import {
   cursorHoldsOf,
@@ -21,6 +21,7 @@ import { lagsOf } from '#core/compose/resilience/experiments/replicas.ts';
 import {
   encryptedEdgesOf,
   failingInRaces,
+  gappedNumbersOf,
   infallibleStoresOf,
   optionalStepsOf,
   orderedDeliveriesOf,
@@ -28,6 +29,8 @@ import {
   uncomparedTablesOf,
   unguardedTransitionsOf,
 } from '#core/compose/resilience/experiments/run-notes.ts';
+import { gapProbeOf } from '#core/compose/resilience/experiments/sequences.ts';
+import { readsShowing } from '#core/compose/resilience/experiments/stale-reads.ts';
 import { listOf } from '#core/compose/resilience/experiments/write-results.ts';
 import { message, timed, type ResilienceMessage } from '#core/compose/resilience/message.ts';
 import type { Experiment, ExperimentPlan, WriteFault } from '#core/compose/resilience/recording/experiment-events.ts';
@@ -71,6 +74,7 @@ export class Procedure {
       const reason = await replicas.learn(write);
       if (reason !== null) return record({ type: 'write-untested', atMs: Date.now(), write, reason });
       if (!experiments.hasIdentity(write)) await this.#learnCounters(write);
+      await this.#learnSequence(write);
       await this.#check(write, 'cut', () => this.#cut(write));
       await this.#check(write, 'twice', () => this.#sendTwice(write));
       await this.#tester.settle();
@@ -88,6 +92,7 @@ export class Procedure {
     for (const names of ignoredStatusesOf(experiments)) this.#note(message('resilience.write.status', names));
     const lists = {
       optional: optionalStepsOf(experiments).join(', '),
+      gaps: gappedNumbersOf(experiments).join(', '),
       unguarded: unguardedTransitionsOf(experiments).join(', '),
       uncompared: listOf(uncomparedTablesOf(experiments)),
       encrypted: listOf(encryptedEdgesOf(experiments)),
@@ -120,6 +125,13 @@ export class Procedure {
     await this.#tester.refer({ write, sent: [write, write] });
     for (let repeats = 0; repeats < COUNTER_REPEATS && hasCounters(); repeats += 1)
       await this.#tester.refer({ write, sent: [write] });
+  }
+
+  async #learnSequence(write: number): Promise<void> {
+    const action = gapProbeOf(this.#context.experiments.normalOf(write));
+    if (action === undefined) return;
+    await this.#tester.refer({ write, sent: [write, write], action });
+    await this.#tester.settle();
   }
 
   /** The job of a write that was not tested is left out, because its row already says so. */
@@ -172,6 +184,18 @@ export class Procedure {
     if (bench.writes.readsOf(write).length === 0) return;
     for (const action of cacheCutsOf(experiments.normalOf(write)))
       await this.#survives({ write, sent: [write], action });
+    await this.#cutInvalidations(write);
+  }
+
+  async #cutInvalidations(write: number): Promise<void> {
+    const { experiments, arrivalMs = ARRIVAL_MS } = this.#context;
+    const passed = experiments.from(write).filter((one) => experiments.causesOf(one).length === 0);
+    const cuts = invalidationCutsOf(experiments.normalOf(write), passed, arrivalMs);
+    if (!cuts[0]) return;
+    const plan = { write, sent: [write] };
+    const reference = await this.#tester.refer({ ...plan, action: { type: 'read-around', point: cuts[0].point } });
+    if (readsShowing(reference).length === 0) return;
+    for (const action of cuts) if (await this.#tester.test({ ...plan, action })) return;
   }
 
   /** The few usual calls may miss the one at which a cut has left half a write. */

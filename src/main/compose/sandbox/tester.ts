@@ -255,8 +255,8 @@ export class Tester {
   async #repeatReferences(plan: ExperimentPlan, runs: number): Promise<void> {
     const { experiments, bench } = this.#context;
     const { action } = plan;
-    if (action?.type === 'read-during' || action?.type === 'write-during')
-      await this.refer({ ...plan, action: { ...action, type: 'read-around' } });
+    if (action?.type === 'read-during' || action?.type === 'write-during' || action?.expiresMs !== undefined)
+      await this.refer({ ...plan, action: { type: 'read-around', point: action.point } });
     if (!isRace(plan)) return;
     const references = experiments.referencesOf(plan).filter(({ sent }) => sent.length > 1);
     await delay(Math.max(0, (references[0]?.atMs ?? 0) + REPEAT_GAP_MS - Date.now()), undefined, {

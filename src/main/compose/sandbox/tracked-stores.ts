@@ -27,6 +27,8 @@ export type TrackedStores = {
   pause(ms: number): Promise<void>;
   /** Makes each statement that changes a row of this SQL store fail, for this long or until the next call. */
   fail(store: string, ms: number): Promise<void>;
+  /** Removes the Redis keys that would expire within this time. A restore brings them back. */
+  expire(ms: number): Promise<void>;
   /** Whether a session of this store is waiting for a lock. Only PostgreSQL and MySQL can tell. */
   hasLockWait(name: string): Promise<boolean | undefined>;
   /** Leaves the triggers and change logs in the stores. */
@@ -112,6 +114,7 @@ export async function trackStores(project: ReadableProject, login: Login): Promi
     add: (store, addition) => inTurn({ type: 'add', ...addition }, store).then(() => undefined),
     pause: (ms) => inTurn({ type: 'pause', ms }).then(() => undefined),
     fail: (store, ms) => inTurn({ type: 'fail', ms }, store).then(() => undefined),
+    expire: (ms) => inTurn({ type: 'expire', ms }).then(() => undefined),
     async hasLockWait(name) {
       const store = tracked.find((one) => one.name === name);
       const result = store && (await send(directory, store, { type: 'locks' }));

@@ -147,6 +147,18 @@ test('a key that has expired is no change, and comes back with the time that it 
   expect(await tracked.changes()).toEqual([]);
 });
 
+test('only the keys that are due in time expire early, and a restore brings them back', async () => {
+  const { app, start } = await setUp();
+  await app.multi().set('old:short', 1, 'EX', 60).set('old:renewed', 1, 'EX', 60).set('old:long', 1, 'EX', 900).exec();
+  const tracked = await start();
+  const state = await tracked.save();
+  await app.multi().set('new:short', 1, 'EX', 60).set('new:lasting', 1).expire('old:renewed', 900).exec();
+  await tracked.expire(100_000);
+  expect((await app.keys('*:*')).toSorted()).toEqual(['new:lasting', 'old:long', 'old:renewed']);
+  await tracked.restore(state);
+  expect((await app.keys('*:*')).toSorted()).toEqual(['old:long', 'old:renewed', 'old:short']);
+});
+
 test('blocked consumers stay blocked across a restore, and get what it brings back', async () => {
   const { app, connect, start } = await setUp();
   const tracked = await start();

@@ -8,7 +8,7 @@ import type { TrackedStores } from '../sandbox/tracked-stores.ts';
 
 export type Tracked = Pick<
   TrackedStores,
-  'save' | 'restore' | 'changes' | 'pause' | 'fail' | 'rows' | 'add' | 'tables'
+  'save' | 'restore' | 'changes' | 'pause' | 'fail' | 'expire' | 'rows' | 'add' | 'tables'
 > & {
   hasLockWait(): Promise<boolean | undefined>;
 };
@@ -37,6 +37,7 @@ export async function track(
     changes: () => send({ type: 'changes' }).then(({ changes }) => changes),
     rows: (_, table) => send({ type: 'rows', table }).then(({ changes }) => changes),
     add: (_, addition) => send({ type: 'add', ...addition }).then(() => undefined),
+    expire: (ms) => send({ type: 'expire', ms }).then(() => undefined),
     pause: (ms) => send({ type: 'pause', ms }).then(() => undefined),
   };
 }

@@ -1,14 +1,19 @@
 /** Chooses the calls of a write at which a cache can come to disagree with the database. Pure. */
-import type { Action } from '../recording/experiment-events.ts';
+import type { Action, Experiment } from '../recording/experiment-events.ts';
 import { tableOf } from './encode.ts';
+import { unservedIn } from './judge.ts';
 import type { NormalOutcome, UsualCall } from './normal-outcome.ts';
-import { at, isTried, matters, unitsOf, type Unit } from './points.ts';
+import { at, isFaulted, isTried, matters, unitsOf, type Unit } from './points.ts';
+
+const INVALIDATIONS_MAX = 3;
 
 const mayBeCache = (normal: NormalOutcome, { last: { to } }: Unit): boolean =>
   normal.setting.keyStores.includes(to) || normal.isUnreadable(to);
 
 const addsElement = ({ command }: UsualCall): boolean => /^(?:[LR]PUSH|SADD|XADD)$/.test(command ?? '');
 const overwrites = ({ command }: UsualCall): boolean => /^(?:[HMP]*SET(?:EX)?|ZADD|PUT|POST)\b/i.test(command ?? '');
+/** A counter may be the version in the keys of a cache. */
+const clears = ({ command }: UsualCall): boolean => /^(?:H?DEL|UNLINK|INCR|EVAL|FLUSHDB)/.test(command ?? '');
 
 /** The first commit that follows a write to a key store. If it fails, a cache may be ahead of the database. */
 export function cacheCutsOf(normal: NormalOutcome): Action[] {
@@ -20,6 +25,25 @@ export function cacheCutsOf(normal: NormalOutcome): Action[] {
     normal.effect.some(({ op, table }) => op === 'update' && table === tableOf(call));
   const commit = set >= 0 && units.slice(set).find((unit) => !mayBeCache(normal, unit) && unit.calls.some(updates));
   return commit ? [{ ...at(normal, 'cut-before', commit.last), hasReads: true }] : [];
+}
+
+/**
+ * The request's calls that may clear or replace an entry, in each key store whose failure it has ignored in one of the `cuts`. An
+ * entry that expires within `expiresMs` is no defect.
+ */
+export function invalidationCutsOf(normal: NormalOutcome, cuts: readonly Experiment[], expiresMs: number): Action[] {
+  const isIgnored = (store: string): boolean =>
+    cuts.some(
+      (cut) =>
+        cut.action?.type === 'cut-before' &&
+        cut.responses[0]?.isAcknowledged &&
+        unservedIn(normal, cut).some((call) => call.to === store && isFaulted(cut, call)),
+    );
+  return unitsOf(normal)
+    .filter(({ last }) => !last.isJob && normal.setting.keyStores.includes(last.to) && isIgnored(last.to))
+    .filter(({ calls }) => calls.some((call) => overwrites(call) || clears(call)))
+    .slice(0, INVALIDATIONS_MAX)
+    .map(({ last }) => ({ ...at(normal, 'cut-before', last), hasReads: true, expiresMs }));
 }
 
 /**

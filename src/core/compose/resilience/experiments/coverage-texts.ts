@@ -145,6 +145,11 @@ export const coverageTexts: Record<ResilienceMessage['text'], Text> = {
     'après une erreur, ces requêtes reviennent à un point de sauvegarde et réussissent sans cette étape ; vérifiez qu’elle est facultative : {names}',
     'tras un error, estas peticiones vuelven a un punto de guardado y tienen éxito sin ese paso; compruebe que es opcional: {names}',
   ],
+  'resilience.write.gaps': [
+    'a failure of these requests leaves a gap in their numbers; if there must be none, raise the counter in the transaction that stores the row: {names}',
+    'un échec de ces requêtes laisse un trou dans leurs numéros ; s’il ne doit pas y en avoir, incrémentez le compteur dans la transaction qui enregistre la ligne : {names}',
+    'un fallo de estas peticiones deja un hueco en sus números; si no debe haber ninguno, incremente el contador en la transacción que guarda la fila: {names}',
+  ],
   'resilience.write.unguarded': [
     'a repeat of these requests moves an amount again, although their record already has its new state; unless that is intended, check the state first: {names}',
     'répétées, ces requêtes modifient de nouveau un montant alors que leur enregistrement a déjà son nouvel état ; si ce n’est pas voulu, vérifiez d’abord l’état : {names}',

@@ -54,6 +54,15 @@ function withRenewedTimes(rows: readonly RowChange[]): RowChange[] {
   });
 }
 
+/** The column that has risen by one, if the row has no other amount, such as a capacity. */
+function soleCountIn({ key, before, after }: RowChange): string | undefined {
+  const [[name, value] = [], ...others] = Object.entries(after ?? {}).filter(
+    ([one, cell]) =>
+      typeof cell === 'number' && cell !== 0 && !key.includes(one) && !isKeyName(one) && !TIME.test(String(cell)),
+  );
+  return name !== undefined && others.length === 0 && value === Number(before?.[name] ?? 0) + 1 ? name : undefined;
+}
+
 /** Equal for a column and its field, as for `is_open` and `isOpen`. */
 export const lettersOf = (name: string): string => name.replaceAll('_', '').toLowerCase();
 /** Whether the column is named after the table, as `company_id` and `company` are after `companies`. */
@@ -124,6 +133,8 @@ export class Values {
       const cells = after === null ? {} : this.#cellsOf(before, after, newIds);
       for (const [name, cell] of op === 'insert' ? Object.entries(cells) : [])
         if (statuses.includes(Number(whole[name]))) cell.isStatus = true;
+      const count = cells[soleCountIn(row) ?? ''];
+      if (count) count.isNext = true;
       // An account may hold its own token.
       const isSession =
         op === 'insert' &&

@@ -20,14 +20,15 @@ import { judgeRenewedKey } from './renewed-keys.ts';
 import { judgeLag, judgeReplicas } from './replicas.ts';
 import { judgeSecondCount } from './second-counts.ts';
 import { judgeSecondDeletion } from './second-deletions.ts';
+import { sequenceOf } from './sequences.ts';
 import { judgeRepair } from './slow-workers.ts';
-import { judgeOvertaken, judgeReads, judgeRolledBack } from './stale-reads.ts';
+import { judgeInvalidation, judgeOvertaken, judgeReads, judgeRolledBack } from './stale-reads.ts';
 import { TRIGGERS, type Cause } from './write-row.ts';
 
 export type Recorded = EventOf<'experiment'>;
 
 export const planKey = ({ write, sent, action }: ExperimentPlan): string =>
-  `${write} ${sent.join()} ${action ? `${action.type} ${pointKey(action.point)} ${action.isAtOnce} ${action.awaitsJobs} ${action.isRetried} ${action.hasReads} ${action.isUnavailable}` : ''}`;
+  `${write} ${sent.join()} ${action ? `${action.type} ${pointKey(action.point)} ${action.isAtOnce} ${action.awaitsJobs} ${action.isRetried} ${action.hasReads} ${action.isUnavailable} ${action.isProbe}` : ''}`;
 
 export class Experiments {
   setting: Setting;
@@ -65,7 +66,7 @@ export class Experiments {
       );
     else if (event.type === 'experiment') {
       this.#all.set(event.write, [...this.from(event.write), event]);
-      if (event.action === undefined || event.action.type === 'read-around')
+      if (event.action === undefined || event.action.type === 'read-around' || event.action.isProbe)
         for (const cache of [this.#normals, this.#judgements]) cache.delete(this.parentOf(event.write));
       this.#noteJobTables(event);
       this.#noteAttemptLogs(event);
@@ -172,15 +173,19 @@ export class Experiments {
 
   normalOf(variant: number): NormalOutcome {
     const write = this.parentOf(variant);
-    const normal =
-      this.#normals.get(write) ??
-      new NormalOutcome(
-        this.#inSession.has(write) ? { ...this.setting, shortLived: [] } : this.setting,
-        this.like({ write, sent: [write] }),
-        this.like({ write, sent: [] }),
-        this.like({ write, sent: [write, write] })[0],
-      );
+    const known = this.#normals.get(write);
+    if (known) return known;
+    const normal = new NormalOutcome(
+      this.#inSession.has(write) ? { ...this.setting, shortLived: [] } : this.setting,
+      this.like({ write, sent: [write] }),
+      this.like({ write, sent: [] }),
+      this.like({ write, sent: [write, write] })[0],
+    );
     normal.jobTables = this.#jobTables;
+    normal.sequence = sequenceOf(
+      normal,
+      this.from(write).findLast(({ action }) => action?.isProbe),
+    );
     this.#normals.set(write, normal);
     return normal;
   }
@@ -190,7 +195,8 @@ export class Experiments {
     if (this.isLate(write)) return 'twice';
     if (action === undefined) return second === write && first === write && this.hasIdentity(write) ? 'twice' : null;
     if (isRace({ action })) return first === second ? 'twice' : 'pair';
-    if (action.type === 'error' || action.type.startsWith('cut')) return action.isUnavailable ? null : 'cut';
+    if (action.type === 'error' || action.type.startsWith('cut'))
+      return (action.isUnavailable ?? action.isProbe) ? null : 'cut';
     if (comparesReads({ action })) return action.type === 'read-around' ? null : 'pair';
     return action.type === 'kill' ? 'kill' : 'twice';
   }
@@ -278,6 +284,8 @@ export class Experiments {
   #judgeInterrupted(normal: NormalOutcome, experiment: Experiment, action: Action): Judgement {
     const { write, sent } = experiment;
     const isRepeat = sent.length > 1 && !this.hasIdentity(write);
+    if (action.isProbe) return { kind: null, differences: [], remarks: [] };
+    if (action.expiresMs !== undefined) return judgeInvalidation(normal, this.#readsAround(experiment), experiment);
     if (action.hasReads) return judgeRolledBack(normal, experiment);
     if (action.isInRepeat && isRepeat) return judgeFailedCheck(normal, experiment);
     // Older recordings lack the flag.

@@ -21,6 +21,7 @@ import { callKey, isWrite, type NormalOutcome, type UsualCall } from './normal-o
 import { messageInDoubt, occurrencesOf } from './points.ts';
 import type { Cause } from './write-row.ts';
 import { transientIn } from './undone-steps.ts';
+import { gapsIn } from './sequences.ts';
 import { timesServed } from './served-calls.ts';
 import { withoutVersions } from './versions.ts';
 
@@ -134,7 +135,7 @@ export function judgeSingle(normal: NormalOutcome, experiment: Experiment): Judg
     ...requestLogsIn(seen.changes, expected.changes),
     ...auditLogsIn(normal, hasFailed ? seen.changes : []),
   ];
-  for (const log of logs) scope.delete(log);
+  for (const name of [...logs, ...gapsIn(normal, experiment)]) scope.delete(name);
   const halfway = scopeOf(transient.filter(({ table }) => unserved.some((call) => tableOf(call) === table)));
   const isCounter = (difference: Difference): boolean =>
     difference.op === 'insert' &&
@@ -202,8 +203,9 @@ export function judgeSingle(normal: NormalOutcome, experiment: Experiment): Judg
 const isRenewal = (one: Difference): boolean => one.op === 'update' && one.seen?.masked === STAMP && !one.seen.wasNull;
 
 /** Judges a request that has already taken effect, and is delivered again after later writes. It must not undo them. */
-export function judgeLate(normal: NormalOutcome, { changes }: Experiment): Judgement {
+export function judgeLate(normal: NormalOutcome, { calls, changes }: Experiment): Judgement {
   const scope = scopeOf(normal.effect);
+  for (const name of gapsIn(normal, { calls, changes })) scope.delete(name);
   const judged = split(
     differencesOf([], normal.compared(changes)),
     (difference) =>
@@ -241,6 +243,9 @@ export function judgeRace(
   const scope = scopeOf([...usual, ...normals.flatMap(({ calls }) => transientIn(calls, seen.changes))]);
   for (const log of requestLogsIn(seen.changes, usual)) scope.delete(log);
   const hasLoser = acknowledged.length < experiment.sent.length;
+  // Another kind of write may change the counter's row without drawing a number.
+  const gaps = hasLoser || new Set(normals).size === 1 ? normals.flatMap((one) => gapsIn(one, experiment)) : [];
+  for (const name of gaps) scope.delete(name);
   const isRecord = recordsIn(hasLoser ? seen.changes : [], usual);
   // A rare timer may have fallen into a reference, and so put its time into the scope.
   const isTimer = (one: Difference): boolean =>
@@ -270,6 +275,7 @@ export function judgeRace(
         compare(outcomeIn(reference), seen),
         (difference) =>
           isIn(scope, difference) &&
+          !gaps.includes(columnOf(difference, difference.column ?? '')) &&
           !isRecord(difference) &&
           !isTimer(difference) &&
           !(deleteOneRecord && isRepeatedDeletion(difference)) &&

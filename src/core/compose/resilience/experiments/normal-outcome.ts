@@ -6,6 +6,7 @@ import { columnOf, differencesOf, volatileColumns, type Difference } from './dif
 import { placeOf, placeUsedBy } from './encode.ts';
 import { Interchangeable } from './interchangeable.ts';
 import { isOwnKey, mayMoveJob } from './queue-keys.ts';
+import type { Sequence } from './sequences.ts';
 import { Stamps } from './stamps.ts';
 import { replacesRows, transientPlacesOf } from './undone-steps.ts';
 
@@ -82,6 +83,8 @@ export class NormalOutcome {
   readonly repeats: readonly Experiment[];
   /** The tables in which one service adds a row that another then deletes. What is left depends on how far that has come. */
   jobTables: ReadonlySet<string> = new Set();
+  /** The counter from which it draws the number of a new row. */
+  sequence: Sequence | null = null;
   /** The columns of its new rows that a second request moves on, as an upsert does with a counter. */
   readonly counters: Set<string>;
   /** Beside the unsteady tables, the lists in which a job waits in one repeat and has left in the other. */

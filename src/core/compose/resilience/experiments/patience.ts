@@ -199,9 +199,11 @@ export function patienceMs(
     return hasWaited ? briefMs : experiment.changes.some(holdsTime) ? longMs : (arrivalMs ?? RETRY_MS);
   if (isRace(experiment))
     return kind === null ? usualMs : settledMs + (lacksJobs(() => normal, experiment) ? SUSPICION_MS : 0);
+  const mayRetryCache = experiment.action?.expiresMs !== undefined && kind !== null;
   // Some applications clear a cache once more after a delay.
-  if (comparesReads(experiment)) return (kind ?? doubt) ? settledMs + SUSPICION_MS : 0;
+  if (comparesReads(experiment) && !mayRetryCache) return (kind ?? doubt) ? settledMs + SUSPICION_MS : 0;
   if (kind !== null && !hasWaited && mayHaveDeferred(normal, experiment, [...differences, ...remarks])) return longMs;
+  if (mayRetryCache) return hasWaited || isKnown ? settledMs + SUSPICION_MS : (arrivalMs ?? RETRY_MS);
   if (kind === 'repeated-write') return Math.max(usualMs, SETTLE_MS);
   if (kind !== null) {
     const hasTraces = [...differences, ...remarks].some((one) => mayBePending(experiment, one));

@@ -54,6 +54,13 @@ export const unguardedTransitionsOf = (experiments: Experiments): string[] =>
     return moved.length > 0 ? `${request} (${distinct(moved).join(', ')})` : [];
   });
 
+/** The requests that draw a number from a counter which no rollback reaches, each with the column that holds it. */
+export const gappedNumbersOf = (experiments: Experiments): string[] =>
+  experiments.setting.writes.flatMap(({ request }, write) => {
+    const [column] = experiments.normalOf(write).sequence?.columns ?? [];
+    return column === undefined ? [] : `${request} (${column})`;
+  });
+
 /** The webhooks that undo a later one if they arrive after it. Only their sender knows whether that can happen. */
 export const orderedDeliveriesOf = (experiments: Experiments): string[] =>
   distinct(

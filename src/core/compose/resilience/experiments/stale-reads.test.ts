@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import type { Row } from '#protocol/store-changes.ts';
 import { at, call, Notes, updated } from './experiments.testing.ts';
-import { cacheCutsOf, cacheHoldsOf } from './cache-points.ts';
+import { cacheCutsOf, cacheHoldsOf, invalidationCutsOf } from './cache-points.ts';
 
 const cache = (command: string) => call(command, { to: 'redis', connection: 1 });
 const [update, set] = [call('UPDATE posts'), cache('SETEX')];
@@ -72,4 +72,34 @@ test.each([
     return notes.experiments.judge(notes.run({ ...plan, action }, seen)).doubt?.values;
   };
   expect([doubtAfter('500'), doubtAfter('200')]).toEqual([{ names: 'db: GET /post' }, undefined]);
+});
+
+test.each([
+  ['ignores', 200, [], ['DEL', 'UNLINK']],
+  ['reports', 500, [], []],
+  ['retries', 200, [cache('DEL')], []],
+])('the invalidations that are cut again with reads, if the request %s a failure', (_, status, retries, again) => {
+  const notes = learned([update, cache('DEL'), cache('PUBLISH'), cache('UNLINK')]);
+  const cut = notes.run(
+    { write: 0, sent: [0], action: at('cut-before', cache('DEL')) },
+    {
+      rows: outcome(1, 1).rows,
+      statuses: [status],
+      calls: [update, { ...cache('DEL'), isUnserved: true }, ...retries],
+    },
+  );
+  expect(invalidationCutsOf(notes.experiments.normalOf(0), [cut], 1).map(({ point }) => point.command)).toEqual(again);
+});
+
+test.each([
+  ['shows the old value', outcome(1, 0, 2), 200, 1, 'left-entry'],
+  ['shows the new value', outcome(1, 1, 2), 200, 1, undefined],
+  ['shows the old value after a failure', outcome(1, 0, 2), 500, 1, undefined],
+  ['never shows the new value', outcome(1, 0, 2), 200, 0, undefined],
+])('the cause after a failed invalidation, if the read %s', (_, seen, status, usually, trigger) => {
+  const notes = learned([update, cache('DEL')]);
+  notes.run({ write: 0, sent: [0], action: at('read-around', cache('DEL')) }, outcome(1, usually, 1));
+  const action = { ...at('cut-before', cache('DEL')), hasReads: true as const, expiresMs: 100_000 };
+  const cut = notes.run({ write: 0, sent: [0], action }, { ...seen, statuses: [status] });
+  expect(notes.experiments.causesOf(cut)[0]?.trigger).toBe(trigger);
 });

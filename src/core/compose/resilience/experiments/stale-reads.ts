@@ -64,6 +64,18 @@ export function judgeReads(references: readonly Experiment[], experiment: Experi
   return judgeStale(stale, references, experiment);
 }
 
+/** Judges a request whose call to a cache was cut. What it has stored beside its usual rows may be a job that clears the entry later. */
+export function judgeInvalidation(
+  normal: NormalOutcome,
+  references: readonly Experiment[],
+  experiment: Experiment,
+): Judgement {
+  const judgement = judgeReads(references, experiment);
+  if (judgement.kind === null) return judgement;
+  const remarks = differencesOf(normal.effect, normal.compared(experiment.changes));
+  return { ...judgement, kind: 'lost-work', trigger: 'left-entry', remarks };
+}
+
 /**
  * A field is stale if the rows are those of both writes `inTurn`, and it still shows what the first write leaves `alone`. Other
  * rows mean another order, or a race that `twice` reports.

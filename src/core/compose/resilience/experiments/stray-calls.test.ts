@@ -8,6 +8,7 @@ import {
   hasStrayCalls,
   mayBeTimer,
   recurringCalls,
+  sharedTimersAmong,
   timersBeside,
   timersIn,
 } from './stray-calls.ts';
@@ -115,4 +116,18 @@ test.each([
   const repeat = (commands: string[]) =>
     new Notes(WRITES).run({ write: 0, sent: [0] }, { rows: [], calls: commands.map((one) => call(one)) });
   expect(hasRespelledCall(repeat(first), repeat(second), () => true)).toBe(expected);
+});
+
+test('a timer recurs although another service runs it the second time, and a commit does not', () => {
+  const turn = (from: string) => ['DELETE archive', 'COMMIT'].map((command) => ({ ...job(command), from }));
+  expect(recurringCalls(turn('api'), turn('worker'), [])).toEqual([job('DELETE archive')]);
+});
+
+test.each([
+  ['that competes for the same lease', 'UPDATE leases', [job('DELETE archive')]],
+  ['with a poll of its own', 'UPDATE jobs', []],
+  ['that only commits too', 'COMMIT', []],
+])('the timers that a service shares with one %s', (_, poll, shared) => {
+  const timers = ['UPDATE leases', 'DELETE archive', 'COMMIT'].map((command) => call(command, { isJob: true }));
+  expect(sharedTimersAmong([job('INSERT cards'), job('DELETE archive')], [...timers, job(poll)])).toEqual(shared);
 });

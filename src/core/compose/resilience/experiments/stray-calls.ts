@@ -7,6 +7,10 @@ import { unservedIn } from './judge.ts';
 import { callKey, isWrite, type NormalOutcome } from './normal-outcome.ts';
 import { endsTransaction, hasJobs } from './points.ts';
 
+/** Equal for one statement on a table, whichever service sends it. */
+const statementKey = (call: ExperimentCall): string =>
+  callKey(tableOf(call) === (call.command ?? '') ? call : { ...call, from: '' });
+
 /**
  * The calls that two idle periods both have; the last write's jobs run only in the first. A `usual` call of a write is left out,
  * because a job that has failed may be retried without end.
@@ -16,9 +20,26 @@ export function recurringCalls(
   late: readonly ExperimentCall[],
   usual: readonly ExperimentCall[],
 ): ExperimentCall[] {
-  const [seen, known] = [new Set(early.map(callKey)), new Set(usual.map(callKey))];
+  const [seen, known] = [new Set(early.map(statementKey)), new Set(usual.map(callKey))];
   return [...Map.groupBy(late, callKey)].flatMap(([key, [call]]) =>
-    call && seen.has(key) && !known.has(key) ? call : [],
+    call && seen.has(statementKey(call)) && !known.has(key) ? call : [],
+  );
+}
+
+/**
+ * Services that run one scheduler take turns with its timers, so the idle project shows those of only one. Returns the `jobs` whose
+ * statement is among the `timers` of another service, if both have another of those in common.
+ */
+export function sharedTimersAmong(
+  jobs: readonly ExperimentCall[],
+  timers: readonly ExperimentCall[],
+): ExperimentCall[] {
+  const byService = Map.groupBy(timers, ({ from }) => from);
+  const statements = new Map([...byService].map(([service, own]) => [service, own.map(statementKey)]));
+  return jobs.filter((call) =>
+    [...statements.values()].some(
+      (others) => others.includes(statementKey(call)) && statements.get(call.from)?.some((key) => others.includes(key)),
+    ),
   );
 }
 

@@ -16,6 +16,7 @@ export const TRIGGERS = [
   'follow-up',
   'stale-edit',
   'rolled-back',
+  'left-entry',
   'left-key',
   'left-row',
   'left-open',

@@ -52,6 +52,8 @@ const cell = z.object({
   /** It holds a timestamp, or a number that could be one. */
   isTime: flag,
   isZero: flag,
+  /** It has risen by one, or is 1 in a new row, and its row holds no other amount. */
+  isNext: flag,
   /** It is null, or an empty text. */
   isEmpty: flag,
 });
@@ -152,6 +154,10 @@ const plan = z.object({
       isUnavailable: flag,
       /** For a cut: the smoke test's reads run before and after the write. */
       hasReads: flag,
+      /** For `cut-always`: only the first write is cut, to learn what the second then stores. It gets no verdict. */
+      isProbe: flag,
+      /** For a cut of a call to a cache: the keys that would expire within this time are removed before the last reads. */
+      expiresMs: number.exactOptional(),
       /** For `write-during`: the call is the commit, and only its response waits. */
       holdsResponse: flag,
       /** For `stale-edit`: where the job waits until the later write has read its record. */

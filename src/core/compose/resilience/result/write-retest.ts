@@ -44,8 +44,8 @@ function whyNotFixed(
   { kind, places, trigger }: Cause,
 ): ResilienceMessage | null {
   if (hasLostVerdict(cell)) return cell.said[0] ?? null;
-  // A lock is no part of the normal outcome, nor need the table of a failed read be.
-  if (trigger === 'left-key' || trigger === 'left-row' || trigger === 'fallback') return null;
+  // A lock or a cache is no part of the normal outcome, nor need the table of a failed read be.
+  if (['left-key', 'left-row', 'left-entry', 'fallback'].includes(trigger ?? '')) return null;
   const gone = places.filter((place) => ![...changes, ...transient, ...(kind === 'race' ? raced : [])].includes(place));
   return gone.length > 0 ? message('resilience.write.unconfirmed.places', { names: gone.join(', ') }) : null;
 }

@@ -48,6 +48,16 @@ export const cacheTexts: Record<ResilienceMessage['text'], Text> = {
     'Le cache est écrit avant la validation, et aucune annulation ne l’atteint. Supprimez plutôt l’entrée après le COMMIT.',
     'La caché se escribe antes de confirmarse el cambio, y ninguna reversión la alcanza. En su lugar, elimine la entrada tras el COMMIT.',
   ],
+  'resilience.write.seen.left-entry': [
+    '{request} responds with {status}, but {places} still responds with the old values after {time}',
+    '{request} répond {status}, mais {places} répond encore avec les anciennes valeurs après {time}',
+    '{request} responde {status}, pero {places} sigue respondiendo con los valores antiguos tras {time}',
+  ],
+  'resilience.write.fix.left-entry': [
+    'The request ignores that it could not clear the cache, and the entry does not expire soon. Retry that call, put the row’s version into the key, or give the entry a short TTL.',
+    'La requête ignore qu’elle n’a pas pu vider le cache, et l’entrée n’expire pas de sitôt. Retentez cet appel, mettez la version de la ligne dans la clé, ou donnez à l’entrée un TTL court.',
+    'La petición ignora que no pudo vaciar la caché, y la entrada no caduca pronto. Reintente esa llamada, ponga la versión de la fila en la clave, o dé a la entrada un TTL corto.',
+  ],
   'resilience.write.unread': [
     '{names} no longer responds with its usual status, so a stale cache cannot be ruled out',
     '{names} ne répond plus avec son statut habituel ; un cache périmé ne peut donc pas être exclu',

@@ -1,0 +1,7 @@
+// An ordinary smoke test of the routes in depot.mjs.
+import { send } from './client.mjs';
+
+await send('POST', '/depot/tickets', { email: 'ada@example.org' });
+for (const name of ['orders', 'invoices', 'reviews', 'bays']) await send('POST', `/depot/${name}`);
+await send('PUT', '/depot/rate', { rate: 12 });
+await send('GET', '/depot/rate');

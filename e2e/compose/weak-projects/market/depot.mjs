@@ -1,0 +1,48 @@
+// Counters that give out numbers, counters that only look like those, and a cache that is cleared if possible. FIXED has the twins.
+import { Redis } from 'ioredis';
+import { add, first, isFixed, sql, transaction } from './database.mjs';
+
+const redis = new Redis({ host: 'redis', lazyConnect: true, maxRetriesPerRequest: 0 }).on('error', () => undefined);
+const atomicIfFixed = (work) => (isFixed ? transaction(work) : work(sql));
+
+async function nextInvoice() {
+  const raise = `update depot_counters set value = value + 1 where name = 'invoice' returning value`;
+  if (isFixed) return (await first(sql(raise))).value;
+  const { value } = await first(sql(`select value from depot_counters where name = 'invoice'`));
+  await sql(`update depot_counters set value = $1 where name = 'invoice'`, value + 1);
+  return value + 1;
+}
+
+export const depotRoutes = {
+  async 'POST /depot/tickets'({ email }) {
+    const raise = `insert into depot_counters values ('ticket', 1) on conflict (name) do update set value = depot_counters.value + 1`;
+    const { value } = await first(sql(`${raise} returning value`));
+    return add('insert into depot_tickets (number, email) values ($1, $2) on conflict do nothing', value, email);
+  },
+  'POST /depot/orders': async () => add('insert into depot_orders (id) values ($1)', await redis.incr('order')),
+  'POST /depot/invoices': async () =>
+    add('insert into depot_invoices (number) values ($1)', `INV-${await nextInvoice()}`),
+  'POST /depot/reviews': () =>
+    atomicIfFixed(async (run) => {
+      await run(`update depot_counters set value = value + 1 where name = 'reviews'`);
+      await run('insert into depot_reviews (stars) values (1)');
+      return [201];
+    }),
+  'POST /depot/bays': () =>
+    atomicIfFixed(async (run) => {
+      const yard = await first(run('update depot_yards set taken = taken + 1 where taken < bays returning taken'));
+      if (yard) await run('insert into depot_bookings (bay) values ($1)', yard.taken);
+      return [yard ? 201 : 409];
+    }),
+  async 'GET /depot/rate'() {
+    const known = await redis.get('rate').catch(console.error);
+    const { rate } = known ? JSON.parse(known) : await first(sql('select rate from depot_rates'));
+    if (!known) await redis.set('rate', JSON.stringify({ rate }), 'EX', isFixed ? 60 : 3_600).catch(console.error);
+    return [200, { rate }];
+  },
+  async 'PUT /depot/rate'({ rate }) {
+    await sql('update depot_rates set rate = $1', rate);
+    await redis.del('rate').catch(console.error);
+    return [200];
+  },
+};
