@@ -7,7 +7,7 @@ import { goesOnWithoutRead } from './failed-reads.ts';
 import { isSurplus, unservedIn } from './judge.ts';
 import { lastingCallIn } from './lasting-calls.ts';
 import { callKey, isWrite, type NormalOutcome } from './normal-outcome.ts';
-import { endsTransaction, hasJobs, isFaulted, isRace, unitsOf } from './points.ts';
+import { endsTransaction, hasJobs, isFaulted, isRace, matters, unitsOf } from './points.ts';
 import type { Cause, WriteWeakness } from './write-row.ts';
 
 type Sighting = Pick<WriteWeakness, keyof Cause | 'requests' | 'differences'>;
@@ -137,6 +137,9 @@ export function remedyOf(experiments: Experiments, experiment: Experiment, sight
   );
   // Two services share no transaction, even in one database.
   if (new Set(writers.map(({ from }) => from)).size > 1) return 'outbox';
+  // What its job does in other services follows from the request's rows.
+  const targets = unitsOf(normal).flatMap((unit) => (!unit.last.isJob && matters(normal, unit) ? unit.last.to : []));
+  if (skipped.length > 0 && writers.length > 0 && new Set(targets).size === 1) return 'transaction';
   const isElsewhere = new Set([...differences, ...normal.effect].map(({ store }) => store)).size > 1;
   return isElsewhere && !differences.every(({ store }) => store === action?.point.to && !normal.isUnreadable(store))
     ? 'outbox'

@@ -127,3 +127,20 @@ test.each([
   notes.run({ write: 0, sent: [0] }, once);
   expect(writeFindingsOf(writeRowsOf(notes.experiments, 0))[0]?.fix[0]?.text).toBe(`resilience.write.fix.${remedy}`);
 });
+
+test.each([
+  ['its job', { from: 'relay', isJob: true as const }, 'transaction'],
+  ['the request', {}, 'outbox'],
+])('the advice for two steps in one database, if %s then calls a bank', (_, caller, remedy) => {
+  const normal = {
+    ...whole,
+    calls: [...whole.calls, call('POST /transfers', { to: 'bank', write: 'once', ...caller })],
+  };
+  const notes = new Notes([{ request: 'POST /orders', appended: [] }]).learn(0, normal);
+  const plan = { write: 0, sent: [0], action: at('cut-before', call('INSERT items')) };
+  for (const _ of [1, 2]) notes.run(plan, { rows: [order], statuses: [500], calls: [call('INSERT orders')] });
+  notes.run({ write: 0, sent: [0] }, normal);
+  expect(writeRowsOf(notes.experiments, 0)[0]?.cells[0]?.weaknesses[0]?.remedy.text).toBe(
+    `resilience.write.fix.${remedy}`,
+  );
+});

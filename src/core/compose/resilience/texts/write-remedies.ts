@@ -114,9 +114,9 @@ export const writeRemedies: Record<ResilienceMessage['text'], Text> = {
     'Una llamada cuya respuesta se pierde puede haber tenido éxito. Cree una clave única antes del primer intento y reutilícela en cada reintento.',
   ],
   'resilience.write.fix.step': [
-    'A job or a call that is retried does its work again. Record each step under a unique key, and skip the steps that are recorded.',
-    'Une tâche ou un appel réessayé refait son travail. Enregistrez chaque étape sous une clé unique, et sautez les étapes enregistrées.',
-    'Un trabajo o una llamada que se reintenta repite su labor. Registre cada paso con una clave única y omita los pasos registrados.',
+    'A job or a call that is retried does its work again. Record each step under a unique key, and skip the steps that are recorded. Send another service the same idempotency key in each attempt.',
+    'Une tâche ou un appel réessayé refait son travail. Enregistrez chaque étape sous une clé unique, et sautez les étapes enregistrées. Envoyez à un autre service la même clé d’idempotence à chaque tentative.',
+    'Un trabajo o una llamada que se reintenta repite su labor. Registre cada paso con una clave única y omita los pasos registrados. Envíe a otro servicio la misma clave de idempotencia en cada intento.',
   ],
   'resilience.write.fix.limit': [
     'Only an earlier step checks the limit. Check it again in this write’s transaction, under a lock.',
