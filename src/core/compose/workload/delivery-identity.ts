@@ -11,6 +11,7 @@ const IDEMPOTENCY_ENTRY = /"idempotency_?key"\s*:\s*(?:"[^"]|[1-9])/i;
 const GENERATED_ID = /^(?=.*\d)(?=.*[a-z])[\w-]{12,}$/i;
 /** A smoke test may give a webhook a short one, such as `evt_1`. */
 const TYPED_ID = /^(?=.*\d)(?=.*[a-z])[\w-]+$/i;
+const CHOSEN_ID = /^(?=.*\d)[\w@.:-]{8,}$/;
 
 /** One that goes on with an id manages a webhook. */
 const RECEIVER_PATH = /^[^?]*(?:web|\/)hooks?(?:\/[a-z_-]*)*(?:\?|$)/i;
@@ -86,6 +87,12 @@ export function identityFieldsOf(request: Captured, earlier: readonly Captured[]
     ...(own.length > 1 ? [own] : []),
   ];
 }
+
+/** The ids that the client has chosen, such as an `externalId`. A short one rather names a record of the seed data. */
+export const ownIdsOf = (request: Captured, earlier: readonly Captured[]): BodyField[] =>
+  fieldsIn(request).filter(
+    ({ name, value }) => isKeyName(name) && CHOSEN_ID.test(value) && !isSupplied(value, request, earlier),
+  );
 
 /** A long id keeps its format, as a UUID must. */
 export function withOtherIdentity(request: Captured, fields: readonly BodyField[], digits: string): Captured {

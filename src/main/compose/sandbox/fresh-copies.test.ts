@@ -60,6 +60,18 @@ test('a record in the path has no sibling if another named one belongs to it', a
   ]);
 });
 
+test('a record with an id of the client’s is also offered with another one, in the same format', async () => {
+  const externalId = '0b9f6c1e-52a7-4c3d-9e10-7a1b2c3d4e5f';
+  const { template } = lastOf(['/tickets', { externalId, queueId: 'q1' }, 7], ['/tickets/7/claim', {}, 7]);
+  const bodies: unknown[] = [];
+  const [copies = []] = siblingsOf(template.history, template);
+  for (const copy of [...copies, ...copies.slice(-1)])
+    await copy.prepare('zqmark', async ({ spec }) => (bodies.push(JSON.parse(atob(spec.body ?? ''))), null));
+  const renewed = { externalId: expect.stringMatching(/^0b9f6c1e-52a7-4c3d-9e10-7a1b\d{8}$/), queueId: 'q1' };
+  expect(bodies).toEqual([{ externalId, queueId: 'q1' }, renewed, renewed]);
+  expect(bodies[1]).not.toEqual(bodies[2]);
+});
+
 test('a cart with a name is also offered under another name', async () => {
   const { template } = lastOf(['/lists', { name: 'Wishes' }, 7], ['/lists/7/entries', { text: 'A shelf' }, 3]);
   const bodies: unknown[] = [];

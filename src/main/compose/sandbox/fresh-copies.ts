@@ -2,9 +2,11 @@
  * Fresh copies of a write, for state that no restore puts back: a name that is also a folder, or a cart in a session that
  * lives in memory. Such a copy has other texts, or repeats the steps that led up to the write.
  */
+import { randomInt } from 'node:crypto';
 import type { HttpResponse } from '#core/compose/resilience/recording/response-classifier.ts';
 import { isFreeText, markableOf, type BodyField } from '#core/compose/workload/body-fields.ts';
 import { templateOf } from '#core/compose/workload/carried-values.ts';
+import { ownIdsOf, withOtherIdentity } from '#core/compose/workload/delivery-identity.ts';
 import { fieldsIn, isAuthenticated, type Noted } from '#core/compose/workload/learned-requests.ts';
 import { ChainCopy, chainOf, chainsOf, markStep, plainStep, type Step } from '#core/compose/workload/write-steps.ts';
 import { ProjectRequest } from '../resilience/project-request.ts';
@@ -34,6 +36,8 @@ export type History = ReadonlyMap<Noted, { state: number; appended: string[]; ch
 
 /** A mail address may name a user, and no mail leaves a sandbox. */
 const AS_SENT = { keepsRecipients: true };
+
+export const randomDigits = (): string => String(randomInt(1e7, 1e8));
 
 /** Placeholders stand for the ids that name a record, so those stay. */
 export const textsOf = ({ noted, captured }: Step): BodyField[] =>
@@ -82,12 +86,27 @@ export function* freshCopiesOf(history: History, write: Step): Generator<FreshCo
   }
 }
 
-/** In the second copy the first write has other texts, for a record whose name is unique. Empty if no step writes. */
+/**
+ * In the second copy the first write has other texts, for a record whose name is unique, and in the third also other ids of the
+ * client's own. Empty if no step writes.
+ */
 function underEachName(history: History, steps: readonly Step[]): FreshCopy[] {
   const first = steps.slice(0, -1).find(({ noted }) => noted.kind === 'write');
   if (first === undefined) return [];
-  const renamed = freshCopyOf(history, steps, (step) => (step === first ? textsOf(step) : []));
-  return [freshCopyOf(history, steps), ...(textsOf(first).length > 0 ? [renamed] : [])];
+  const renamedAs = (one: Step): FreshCopy =>
+    freshCopyOf(history, steps.with(steps.indexOf(first), one), (step) => (step === one ? textsOf(step) : []));
+  const ids = ownIdsOf(
+    first.captured,
+    [...history.keys()].map(({ captured }) => captured),
+  );
+  const withOtherIds: FreshCopy['prepare'] = (mark, fetch) =>
+    renamedAs({ ...first, captured: withOtherIdentity(first.captured, ids, randomDigits()) }).prepare(mark, fetch);
+  const renamed = renamedAs(first);
+  return [
+    freshCopyOf(history, steps),
+    ...(textsOf(first).length > 0 ? [renamed] : []),
+    ...(ids.length > 0 ? [{ ...renamed, prepare: withOtherIds }] : []),
+  ];
 }
 
 /**

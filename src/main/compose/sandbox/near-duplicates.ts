@@ -1,11 +1,10 @@
 /** A key or a constraint that stops an equal request also hides the write's other races. These requests differ just enough to pass it. */
-import { randomInt } from 'node:crypto';
 import { differencesOf } from '#core/compose/resilience/experiments/differences.ts';
 import type { NormalOutcome } from '#core/compose/resilience/experiments/normal-outcome.ts';
 import type { Experiment } from '#core/compose/resilience/recording/experiment-events.ts';
 import { identityFieldsOf, withOtherIdentity } from '#core/compose/workload/delivery-identity.ts';
 import { otherNumbers } from '#core/compose/workload/other-numbers.ts';
-import { freshCopyOf, textsOf, type FreshCopy } from './fresh-copies.ts';
+import { freshCopyOf, randomDigits, textsOf, type FreshCopy } from './fresh-copies.ts';
 import { requestOf } from './learned-writes.ts';
 import type { Context } from './tester.ts';
 import { derive } from './variants.ts';
@@ -22,7 +21,7 @@ export function otherIdentitiesOf({ bench: { writes } }: Context, write: number)
   return identityFieldsOf(captured, exchanges).map((fields) => ({
     state: writes.stateOf(write),
     steps: [],
-    prepare: async () => ({ request: requestOf(withOtherIdentity(captured, fields, String(randomInt(1e7, 1e8)))) }),
+    prepare: async () => ({ request: requestOf(withOtherIdentity(captured, fields, randomDigits())) }),
   }));
 }
 
