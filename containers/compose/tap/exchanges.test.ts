@@ -8,9 +8,9 @@ const GET = 'GET /a?b=1 HTTP/1.1\r\nHost: shop:80\r\nCookie: s=1\r\n\r\n';
 const OK = 'HTTP/1.1 200 OK\r\nContent-Type: text/html\r\n\r\n<p>';
 
 /** A number skips that many of the client's bytes; a negative one repeats them. */
-function lessonsOf(segments: (string | number)[], ends: Partial<Ends> = {}): TapLesson[] {
+function lessonsOf(segments: (string | number)[], ends: Partial<Ends> = {}, hasInternal = false): TapLesson[] {
   const lessons: TapLesson[] = [];
-  const exchanges = new Exchanges({ ports: [80], except: ['10.0.0.2'] }, (lesson) => lessons.push(lesson));
+  const exchanges = new Exchanges({ ports: [80], except: ['10.0.0.2'], hasInternal }, (lesson) => lessons.push(lesson));
   const sequences = { client: 1_000, server: 1_000 };
   for (const text of segments) {
     const side = String(text).startsWith('HTTP/') ? 'server' : 'client';
@@ -64,4 +64,11 @@ test('names TLS and HTTP/2', () => {
 
 test('captures nothing on another port, or from a service of the project', () => {
   expect([lessonsOf([GET, OK], { localPort: 81 }), lessonsOf([GET, OK], { peer: '10.0.0.2' })]).toEqual([[], []]);
+});
+
+test('of the project’s own requests, only the readable writes are reported, and only if they are wanted', () => {
+  const segments = [GET, OK, 'POST /hooks HTTP/1.1\r\nContent-Length: 2\r\n\r\n{}', OK, 'POST /x HTTP/1.1\r\n', 9, 'a'];
+  expect(lessonsOf(segments, { peer: '10.0.0.2' })).toEqual([]);
+  expect(lessonsOf(segments, { peer: '10.0.0.2' }, true)).toMatchObject([{ target: '/hooks', isInternal: true }]);
+  expect(lessonsOf(segments, {}, true).filter((lesson) => 'isInternal' in lesson)).toEqual([]);
 });

@@ -15,6 +15,7 @@ const RESPONSE_BYTES_MAX = 1_048_576;
 const TEXT = /^$|json|html|text\/plain/i;
 
 type Stream = {
+  isInternal: boolean;
   sent: TcpSequence;
   received: TcpSequence;
   /** Null between an unreadable request and the start of the next. */
@@ -35,11 +36,13 @@ export class Exchanges {
 
   add(packet: Packet): void {
     const { localPort, peer, peerPort, flags, isOutgoing } = packet;
-    if (!this.#scope.ports.includes(localPort) || this.#scope.except.includes(packet.addressText(peer))) return;
+    if (!this.#scope.ports.includes(localPort)) return;
+    const isInternal = this.#scope.except.includes(packet.addressText(peer));
+    if (isInternal && !this.#scope.hasInternal) return;
     const key = `${localPort} ${peer} ${peerPort}`;
     if ((flags & SYN) !== 0) this.#drop(key);
     if (packet.payloadBytes > 0) {
-      const stream = this.#streams.get(key) ?? this.#open(key);
+      const stream = this.#streams.get(key) ?? this.#open(key, isInternal);
       if (isOutgoing) this.#addResponse(stream, packet);
       else this.#addRequest(stream, packet);
     }
@@ -59,14 +62,19 @@ export class Exchanges {
 
   #finish(stream: Stream | undefined): void {
     if (stream?.open === undefined) return;
-    this.#emit(stream.open.exchange);
+    this.#report(stream, stream.open.exchange);
     stream.open = undefined;
   }
 
-  #open(key: string): Stream {
+  #report({ isInternal }: Stream, lesson: TapLesson): void {
+    if (!isInternal) this.#emit(lesson);
+    else if ('method' in lesson && lesson.method !== 'GET') this.#emit({ ...lesson, isInternal });
+  }
+
+  #open(key: string, isInternal: boolean): Stream {
     const [oldest = ''] = this.#streams.keys();
     if (this.#streams.size >= CONNECTIONS_MAX) this.#drop(oldest);
-    const stream = { sent: new TcpSequence(), received: new TcpSequence(), parser: null };
+    const stream = { sent: new TcpSequence(), received: new TcpSequence(), parser: null, isInternal };
     this.#streams.set(key, stream);
     return stream;
   }
@@ -79,8 +87,9 @@ export class Exchanges {
     const [bytes, port] = [payloadOf(packet), packet.localPort];
     if (order === 'after gap') this.#abandon(stream, port);
     if (stream.parser === null) {
-      if (TLS_TYPES.has(bytes.charCodeAt(0)) && bytes.charCodeAt(1) === 3) return this.#emit({ port, problem: 'tls' });
-      if (bytes.startsWith('PRI * HTTP/2')) return this.#emit({ port, problem: 'http2' });
+      if (TLS_TYPES.has(bytes.charCodeAt(0)) && bytes.charCodeAt(1) === 3)
+        return this.#report(stream, { port, problem: 'tls' });
+      if (bytes.startsWith('PRI * HTTP/2')) return this.#report(stream, { port, problem: 'http2' });
       if (!/^[A-Z]{3,12} \//.test(bytes)) return;
       stream.parser = new RequestParser();
     }
@@ -88,7 +97,7 @@ export class Exchanges {
   }
 
   #abandon(stream: Stream, port: number): void {
-    if (stream.parser !== null) this.#emit({ port, problem: 'incomplete' });
+    if (stream.parser !== null) this.#report(stream, { port, problem: 'incomplete' });
     stream.parser = null;
   }
 

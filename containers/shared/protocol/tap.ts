@@ -286,8 +286,8 @@ export type TapReport = {
   requestsLeftOut?: number;
 };
 
-/** Where whole requests are captured: on these ports of the container, from every peer but those in `except`. */
-export type TapLearning = { ports: readonly number[]; except: readonly string[] };
+/** Where whole requests are captured: on these ports of the container, from every peer but those in `except`, unless it `hasInternal`. */
+export type TapLearning = { ports: readonly number[]; except: readonly string[]; hasInternal?: boolean };
 
 /**
  * A whole HTTP/1 request and its response, in byte strings. It holds secrets, so it is never part of a report,
@@ -297,6 +297,8 @@ export type TapExchange = {
   port: number;
   /** The caller's source port. */
   callerPort?: number;
+  /** It has come from one of the peers in `except`, and is no GET. */
+  isInternal?: true;
   method: string;
   target: string;
   headers: [name: string, value: string][];

@@ -45,7 +45,7 @@ services:
     depends_on: { db: { condition: service_healthy } }
   files:
     <<: *node
-    profiles: [market, studio, files]
+    profiles: [depot, market, studio, files]
     entrypoint: ['/usr/local/bin/node', '/market/files.mjs']
   db: &db
     image: ${ORRERY_IMAGE:-node:24-slim}

@@ -1,4 +1,4 @@
-// Counters that give out numbers, counters that only look like those, and a cache that is cleared if possible. FIXED has the twins.
+// Counters that give out numbers, counters that only look like those, a provider that calls back once, and a cache.  FIXED has the twins.
 import { Redis } from 'ioredis';
 import { add, first, isFixed, sql, transaction } from './database.mjs';
 
@@ -34,6 +34,18 @@ export const depotRoutes = {
       if (yard) await run('insert into depot_bookings (bay) values ($1)', yard.taken);
       return [yard ? 201 : 409];
     }),
+  async 'POST /depot/deposits'() {
+    const body = JSON.stringify({ eventId: 'evt_1', callback: 'http://api:8000/depot/hooks' });
+    return [(await fetch('http://files:8000/deposits', { method: 'POST', body })).status];
+  },
+  'POST /depot/hooks': ({ eventId }) =>
+    transaction(async (run) => {
+      if (isFixed && (await run('insert into deliveries values ($1) on conflict do nothing', eventId)).rowCount === 0)
+        return [200];
+      await run('update depot_rates set credit = credit + 50');
+      return [200];
+    }),
+  'GET /depot/credit': async () => [200, await first(sql('select credit from depot_rates'))],
   async 'GET /depot/rate'() {
     const known = await redis.get('rate').catch(console.error);
     const { rate } = known ? JSON.parse(known) : await first(sql('select rate from depot_rates'));

@@ -3,12 +3,13 @@ import { randomUUID } from 'node:crypto';
 import http from 'node:http';
 import { json, text } from 'node:stream/consumers';
 
-const files = new Map();
+const [files, events] = [new Map(), new Set()];
 
-/** A request that names a `callback` is sent there a second later. */
+/** A request that names a `callback` is sent there a second later, but only once for each `eventId`. */
 function withCallback(body) {
   const call = () => fetch(body.callback, { method: 'POST', body: JSON.stringify(body) }).catch(console.error);
-  if (body.callback) setTimeout(call, 1_000);
+  if (body.callback && !events.has(body.eventId)) setTimeout(call, 1_000);
+  if (body.eventId) events.add(body.eventId);
   return body;
 }
 

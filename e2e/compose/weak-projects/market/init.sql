@@ -187,5 +187,5 @@ create table depot_reviews (id serial primary key, stars int);
 create table depot_yards (id serial primary key, taken int default 0, bays int default 8);
 insert into depot_yards default values;
 create table depot_bookings (id serial primary key, bay int);
-create table depot_rates (id serial primary key, rate int default 10);
+create table depot_rates (id serial primary key, rate int default 10, credit int default 0);
 insert into depot_rates default values;

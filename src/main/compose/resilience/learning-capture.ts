@@ -15,6 +15,8 @@ import { decodeBody } from './project-request.ts';
 
 export type TapOf = (node: string) => Promise<Pick<Tap, 'learn'>> | null;
 export type Listener = {
+  /** Whether the writes that the project's own containers send to these ports are wanted too. */
+  hasInternal: boolean;
   onRequest(request: Captured): void;
   onUnreadable(node: string, unreadable: TapUnreadable): void;
 };
@@ -77,7 +79,9 @@ export async function startCapture(
     const learn = async (): Promise<void> => {
       const except = (await runningNodes()).flatMap(({ service }) => service?.addresses ?? []);
       const ports = portsOf(target).map(({ container }) => container);
-      await (await tapOf(node))?.learn({ ports, except }, { onLesson, onStarted }, ended);
+      await (
+        await tapOf(node)
+      )?.learn({ ports, except, hasInternal: listener.hasInternal }, { onLesson, onStarted }, ended);
     };
     // A container that restarts gets a new tap.
     while (!ended.aborted) {

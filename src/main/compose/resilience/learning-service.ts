@@ -194,8 +194,10 @@ export class LearningService {
     const signal = AbortSignal.any([closed, this.#forgetting.signal]);
     let secrets: string[] = [];
     const listener = {
+      hasInternal: this.onCaptured !== null,
       onRequest: (sent: Noted['captured']) => {
         const request = { ...sent, sign: signerOf(sent, secrets) };
+        if (request.isInternal) return this.onCaptured?.(request);
         notebook.add(request);
         this.onCaptured?.(request);
         this.#enter(this.#phase);

@@ -1,9 +1,16 @@
-/** Numbers that may have gaps beside counts that may not, and a failed invalidation under a long and a short TTL. */
+/** Numbers that may have gaps beside counts that may not, a failed invalidation, and a webhook that no repeat brings back. */
 import { expect, test, vi } from 'vitest';
 import { RUN_LIMIT_MS } from '../resilience/weak-project.testing.ts';
 import { checksIn, openMarket } from './market.testing.ts';
 
-const CHECKS = ['POST /depot/invoices twice', 'POST /depot/reviews cut', 'POST /depot/bays cut', 'PUT /depot/rate cut'];
+const CHECKS = [
+  'POST /depot/invoices twice',
+  'POST /depot/reviews cut',
+  'POST /depot/bays cut',
+  'PUT /depot/rate cut',
+  'POST /depot/hooks cut',
+  'POST /depot/hooks twice',
+];
 
 test(
   'finds each defect, and clears its fix',

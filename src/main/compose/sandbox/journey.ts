@@ -98,6 +98,8 @@ export class Journey {
   readonly steps: Step[] = [];
   /** The latest capture of each GET between two writes. It may supply the next write's token, or turn out to store something. */
   readonly reads = new Map<string, Step>();
+  /** The requests that may write, from one of the project's containers to a published port. */
+  readonly internal: Captured[] = [];
   /** The write calls inside the project, which show how late its jobs are. */
   readonly calls: TimedCall[] = [];
   readonly #stores: TrackedStores;
@@ -122,7 +124,9 @@ export class Journey {
 
   add(captured: Captured): void {
     const { method, node, callerPort, target } = captured;
-    if (method === 'GET') {
+    if (captured.isInternal) {
+      if (this.internal.length < READS_MAX) this.internal.push(captured);
+    } else if (method === 'GET') {
       // Captures arrive in order, but may do so after the next write has been let in.
       const known = this.steps.findLastIndex((one) => one.captured || Date.now() - (one.sentMs ?? 0) > CAPTURE_MS) + 1;
       const [previous, initial] = [this.steps[known - 1], this.#initial];

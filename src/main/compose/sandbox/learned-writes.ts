@@ -36,7 +36,7 @@ const SUPPLIERS_MAX = 30;
 const READS_MAX = 6;
 /** A slower read may be a long poll. */
 const READ_US_MAX = 5_000_000;
-const LATER_STATES_MAX = 3;
+export const LATER_STATES_MAX = 3;
 
 type IsQuery = (captured: Captured) => boolean;
 

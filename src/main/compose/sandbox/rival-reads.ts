@@ -2,11 +2,10 @@
  * A payment is completed by its webhook or by the page to which the customer returns, whichever comes first. In the smoke
  * test that page only reads. From the state before the webhook, it is a write.
  */
-import { message } from '#core/compose/resilience/message.ts';
-import { addressOf, isNamed } from '../resilience/learning-notebook.ts';
 import { restore, untilQuiet, type Bench } from './bench.ts';
 import { transitionsIn, type Journey, type Step } from './journey.ts';
-import { isQuickRead, requestOf, withoutShortIds, type LearnedWrite } from './learned-writes.ts';
+import { isQuickRead, type LearnedWrite } from './learned-writes.ts';
+import { loneWriteOf } from './lone-writes.ts';
 
 /** How many of the reads that follow a write are tried. */
 const READS_MAX = 3;
@@ -27,23 +26,8 @@ export const possibleRivalsIn = (
       .filter(({ startUs }) => startUs > startUsOf(steps[index]) && startUs < startUsOf(steps[index + 1]))
       .slice(0, READS_MAX)
       .flatMap((captured): Rival | [] => {
-        const label = withoutShortIds(addressOf({ kind: 'read', captured }) ?? '');
-        if (label === '') return [];
-        const own = patterns.filter((pattern) => isNamed(pattern, { label, kind: 'read', captured }));
-        return {
-          label,
-          state,
-          transitions,
-          appended: [],
-          changed: [],
-          original: { request: requestOf(captured), response: captured.response },
-          template: null,
-          freshCopies: () => [].values(),
-          reads: () => [],
-          hasIdentity: false,
-          patterns: own,
-          reason: patterns.length > 0 && own.length === 0 ? message('resilience.write.untested.excluded') : null,
-        };
+        const write = loneWriteOf(captured, 'read', state, patterns);
+        return write ? { ...write, transitions } : [];
       }),
   );
 

@@ -13,6 +13,7 @@ import { readLogs } from '../resilience/log-reader.ts';
 import type { ResilienceOptions } from '../resilience/run-resilience.ts';
 import { watchPolls } from './background.ts';
 import type { Bench } from './bench.ts';
+import { missedCallbacksAmong, type Callback } from './callbacks.ts';
 import type { Gates } from './gates.ts';
 import type { Journey } from './journey.ts';
 import { refusedIn, type LearnedWrite } from './learned-writes.ts';
@@ -32,7 +33,7 @@ export type Site = { project: string; stores: TrackedStores; gates: Gates; servi
 export async function runExperiments(
   options: ResilienceOptions,
   site: Site,
-  learned: { writes: readonly LearnedWrite[]; rivals: readonly Rival[] },
+  learned: { writes: readonly LearnedWrite[]; rivals: readonly Rival[]; callbacks: readonly Callback[] },
   faults: WriteFault[],
 ): Promise<SandboxAssessment> {
   const { client, signal, onEvents, logTexts, arrivalMs } = options;
@@ -66,6 +67,7 @@ export async function runExperiments(
   const writes = [
     ...learned.writes,
     ...(await confirmRivals(benchFor(learned.rivals), learned.rivals, learned.writes)),
+    ...(await missedCallbacksAmong(benchFor([]), learned.callbacks)),
   ];
   const bench = benchFor(writes);
   bench.writes.queries = await findQueries(bench, site.journey.steps);

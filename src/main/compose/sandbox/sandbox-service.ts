@@ -16,10 +16,11 @@ import type { ProjectSession } from '../project/project-session.ts';
 import { awaitReady } from '../resilience/await-ready.ts';
 import type { LearningService } from '../resilience/learning-service.ts';
 import type { ResilienceOptions } from '../resilience/run-resilience.ts';
+import { possibleCallbacksIn } from './callbacks.ts';
 import { Catalog } from './catalog.ts';
 import { Gates } from './gates.ts';
 import { Journey } from './journey.ts';
-import { seenIn, writesOf } from './learned-writes.ts';
+import { seenIn, writesOf, type LearnedWrite } from './learned-writes.ts';
 import { namedWrites } from './named-writes.ts';
 import { chooseTraffic } from './outage-traffic.ts';
 import { Poolers } from './poolers.ts';
@@ -111,17 +112,17 @@ export class SandboxService {
       expiring = writes.flatMap(({ label, expires, reason }) => (expires && !reason ? label : []));
       services.isOnHost = named.some(({ original }) => original?.request.service === HOST);
       const lastState = await journey.end();
-      const rivals = possibleRivalsIn(journey, sandbox.writes).filter(({ label }) =>
-        writes.every((one) => one.label !== label),
-      );
+      const isNew = ({ label }: LearnedWrite): boolean => writes.every((one) => one.label !== label);
+      const rivals = possibleRivalsIn(journey, sandbox.writes).filter(isNew);
+      const callbacks = possibleCallbacksIn(journey, sandbox.writes).filter(isNew);
       const unmatched = sandbox.writes.filter(
-        (pattern) => ![...writes, ...rivals].some(({ patterns }) => patterns.includes(pattern)),
+        (pattern) => ![...writes, ...rivals, ...callbacks].some(({ patterns }) => patterns.includes(pattern)),
       );
       if (unmatched.length > 0) throwUsageError(`no learned write matches ${unmatched.join(', ')}`);
       assessment = await runExperiments(
         options,
         { project: session.project.name, stores, gates, services, journey },
-        { writes, rivals },
+        { writes, rivals, callbacks },
         sandbox.faults,
       );
       // Traffic needs the records of all writes. It reports a project that does not work by itself.

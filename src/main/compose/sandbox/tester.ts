@@ -62,8 +62,8 @@ export class Tester {
   readonly #context: Context;
   /** The wrong outcomes that are confirmed. */
   #confirmed: { write: number; check: string; cause: Cause }[] = [];
-  /** The traces of the experiments that timed out waiting for unfinished jobs. */
-  readonly #timedOut = new Set<string>();
+  /** By their traces, after how long experiments have timed out waiting for unfinished jobs. That replaces no longer wait. */
+  readonly #timedOut = new Map<string, number>();
   /** The write whose steps may have left something in memory, because it failed after them. */
   #unfinished: number | null = null;
   /** The write that has not succeeded since its last cut or kill. Its service may still be waiting to reconnect. */
@@ -304,6 +304,8 @@ export class Tester {
     const { experiments } = this.#context;
     const write = experiments.parentOf(plan.write);
     if (!repeatsCut(experiments, suspect)) await this.#runInForce(plan, this.#waitAfter(suspect));
+    // A worker may take longer to exit than that repeat has waited.
+    if (suspect.hasCrashed) await this.#recover(write);
     await this.#run({ write, sent: [write] }, 'brief');
   }
 
@@ -352,22 +354,18 @@ export class Tester {
       if (wasWrong && judgement.kind === null && !endsProcess(draft) && !draft.beforeWorkers)
         this.#slowestRecoveryMs = Math.max(this.#slowestRecoveryMs, draft.waitedMs);
       [wasWrong, traces] = [judgement.kind !== null, tracesOf(draft, causes)];
-      const hasWaited = wait !== 'full' || this.#timedOut.has(traces) || (causes.length > 0 && this.#isListed(draft));
-      const circumstances = {
-        arrivalMs,
-        hasWaited,
-        isKnown,
-        slowestRecoveryMs: this.#slowestRecoveryMs,
-      };
-      lastMs =
-        draft.isInForce && (wait !== 'none' || draft.lateMs > 0)
-          ? patienceMs(normal, draft, judgement, circumstances)
-          : 0;
+      const circumstances = { arrivalMs, isKnown, slowestRecoveryMs: this.#slowestRecoveryMs };
+      const msIf = (hasWaited: boolean): number =>
+        patienceMs(normal, draft, judgement, { ...circumstances, hasWaited });
+      const hasTimedOut = (this.#timedOut.get(traces) ?? -1) >= msIf(false);
+      const hasWaited = wait !== 'full' || hasTimedOut || (causes.length > 0 && this.#isListed(draft));
+      lastMs = draft.isInForce && (wait !== 'none' || draft.lateMs > 0) ? msIf(hasWaited) : 0;
       const retryMs = recovered && !wasWrong ? backoffMs(normal, draft, recovered, arrivalMs) : 0;
       return Math.max(lastMs, retryMs, isRace(plan) ? this.#jobsMs(plan) : 0);
     };
     const experiment = await this.#perform(plan, patience, this.#jobsMs(plan));
-    if (lastMs > jobsEndMs(normal, experiment)) this.#timedOut.add(traces);
+    if (lastMs > Math.max(jobsEndMs(normal, experiment), this.#timedOut.get(traces) ?? 0))
+      this.#timedOut.set(traces, lastMs);
     return experiment;
   }
 

@@ -126,6 +126,17 @@ test('a job that gives up after a failed read has lost its work, and has used no
   expect([kind, trigger]).toEqual(['false-success', undefined]);
 });
 
+test('nor has it if its request has only then stored the row that the job would have completed', () => {
+  const [lookup, store, finish] = [call('SELECT users', JOB), call('INSERT orders'), call('UPDATE orders', JOB)];
+  const notes = learned([lookup, store, finish], [inserted('orders', { id: 1, charge_id: 'ch_1' })]);
+  const seen = {
+    rows: [inserted('orders', { id: 1, charge_id: null })],
+    calls: [{ ...lookup, isUnserved: true as const }, store],
+  };
+  const { kind, trigger } = notes.experiments.judge(notes.run({ write: 0, sent: [0], action: cutOf(lookup) }, seen));
+  expect([kind, trigger]).toEqual(['lost-work', undefined]);
+});
+
 test('neither a poll nor a ping is taken for the check that has refused a repeat', () => {
   const [rows, poll] = [[inserted('offers', { id: 1 })], call('SELECT notices')];
   const reads = [call('SELECT offers'), poll, call('SELECT')];

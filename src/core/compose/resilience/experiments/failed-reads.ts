@@ -126,7 +126,7 @@ export function judgeFailedRead(normal: NormalOutcome, experiment: Experiment): 
   const later = experiment.calls.slice(experiment.calls.findIndex(({ isUnserved }) => isUnserved));
   const givesUp =
     meetsJob(normal, experiment) &&
-    !later.some((call) => isWrite(call) && !endsTransaction(call) && !normal.isQueue(call.to));
+    !later.some((call) => call.isJob && isWrite(call) && !endsTransaction(call) && !normal.isQueue(call.to));
   // The row of a job that has failed says so, and its progress of zero is no fallback.
   const failed = meetsJob(normal, experiment) ? usual.differences.filter(isOtherState).map(placeOf) : [];
   const isDamage = (one: Difference): boolean => {

@@ -60,6 +60,21 @@ test('a worker is killed before it acknowledges its job, which is then awaited a
   expect(patienceMs(normal, killed, notes.experiments.judge(killed), circumstances)).toBe(77_000);
 });
 
+test('a failed job is awaited for longer if its retry is scheduled, although its outcome looks right', () => {
+  const job = (command: string, to: string) => call(command, { from: 'worker', to, isJob: true });
+  const [mail, stamp] = [job('POST /mails', 'mailer'), job('UPDATE orders', 'db')];
+  const calls = [order, call('LPUSH', { to: 'redis' }), mail, stamp];
+  const notes = new Notes([{ request: 'POST /', appended: [] }], { background: [job('BRPOP', 'redis')] });
+  notes.learn(0, { rows, calls });
+  const waits = [[], [inserted('redis.retry', { key: 'retry', value: 1_800_000_015 })]].map((entries) => {
+    const seen = { rows: [...rows, ...entries], calls: calls.with(-1, { ...stamp, isUnserved: true }) };
+    const cut = notes.run({ write: 0, sent: [0], action: at('cut-before', stamp) }, seen);
+    const circumstances = { arrivalMs: undefined, hasWaited: false, isKnown: false, slowestRecoveryMs: 0 };
+    return patienceMs(notes.experiments.normalOf(0), cut, notes.experiments.judge(cut), circumstances);
+  });
+  expect(waits).toEqual([10_000, 100_000]);
+});
+
 test('a lost response is watched for as long as the retry of a lost call took', () => {
   const store = { ...order, isJob: true as const };
   const notes = newNotes().learn(0, { rows, calls: [store] });

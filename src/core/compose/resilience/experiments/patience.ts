@@ -111,6 +111,16 @@ const hasLeftAnything = (normal: NormalOutcome, experiment: Experiment): boolean
 const hasQueuedJob = ({ jobTables }: NormalOutcome, { changes }: Experiment): boolean =>
   changes.some((change) => change.op === 'insert' && jobTables.has(placeOf(change)));
 
+/** Sidekiq keeps a failed job in a key of its own, with the time of its retry. That is at least 15 s away. */
+const hasScheduledJob = (normal: NormalOutcome, { changes }: Experiment): boolean =>
+  changes.some(
+    (row) =>
+      row.op === 'insert' &&
+      normal.isInQueue(row) &&
+      holdsTime(row) &&
+      normal.effect.every((usual) => placeOf(usual) !== placeOf(row)),
+  );
+
 /** Whether a request has succeeded without one of its steps, and has stored something in its place. That may be a job which makes up for it. */
 function mayHaveDeferred(normal: NormalOutcome, { responses, calls }: Experiment, all: readonly Difference[]): boolean {
   const usual = new Set(normal.calls.map(callKey));
@@ -232,5 +242,6 @@ export function patienceMs(
   // A fault may have started the job a second time. That run must not end in the next experiment.
   const rerunMs = experiment.action ? progressMs(experiment, usualMs) + usualMs / 2 : 0;
   if (!isPending) return Math.max(rerunMs, experiment.sent.length > 1 ? usualMs : 0);
-  return hasWaited || experiment.action === undefined ? briefMs : isKill ? longMs : Math.max(briefMs, RETRY_MS);
+  if (hasWaited || experiment.action === undefined) return briefMs;
+  return isKill || hasScheduledJob(normal, experiment) ? longMs : Math.max(briefMs, RETRY_MS);
 }
