@@ -29,11 +29,14 @@ const CHECK_MS = 4_000;
 
 export type Site = { project: string; stores: TrackedStores; gates: Gates; services: Services; journey: Journey };
 
+/** `rivals` and `callbacks` may turn out to be writes too. */
+type Learned = { writes: readonly LearnedWrite[]; rivals: readonly Rival[]; callbacks: readonly Callback[] };
+
 /** Resolves with the assessment, also if `signal` aborts. */
 export async function runExperiments(
   options: ResilienceOptions,
   site: Site,
-  learned: { writes: readonly LearnedWrite[]; rivals: readonly Rival[]; callbacks: readonly Callback[] },
+  learned: Learned,
   faults: WriteFault[],
 ): Promise<SandboxAssessment> {
   const { client, signal, onEvents, logTexts, arrivalMs } = options;
@@ -64,11 +67,7 @@ export async function runExperiments(
     signal,
     writes: new Writes(options, some),
   });
-  const writes = [
-    ...learned.writes,
-    ...(await confirmRivals(benchFor(learned.rivals), learned.rivals, learned.writes)),
-    ...(await missedCallbacksAmong(benchFor([]), learned.callbacks)),
-  ];
+  const writes = await confirmWrites(learned, benchFor);
   const bench = benchFor(writes);
   bench.writes.queries = await findQueries(bench, site.journey.steps);
   record({
@@ -101,6 +100,17 @@ export async function runExperiments(
   for (const note of closingNotesOf(site, signal.aborted)) record({ type: 'note', atMs: Date.now(), note });
   record({ type: 'ended', atMs: Date.now(), end: signal.aborted ? 'stopped' : 'complete', leftWorking: null });
   return assessment;
+}
+
+async function confirmWrites(
+  { writes, rivals, callbacks }: Learned,
+  benchFor: (some: readonly LearnedWrite[]) => Bench,
+): Promise<LearnedWrite[]> {
+  return [
+    ...writes,
+    ...(await confirmRivals(benchFor(rivals), rivals, writes)),
+    ...(await missedCallbacksAmong(benchFor([]), callbacks)),
+  ];
 }
 
 function openingNotesOf({ stores, journey }: Site): ResilienceMessage[] {

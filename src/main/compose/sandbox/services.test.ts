@@ -1,4 +1,5 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { OrreryError } from '#protocol/errors.ts';
 import { Services } from './services.ts';
 
 type Container = { state: string; startedAtMs: number; listens: boolean };
@@ -53,4 +54,26 @@ test.each([
     'worker',
   );
   expect(calls).toEqual(expected);
+});
+
+test('a worker whose exit only its gate shows is started again, and may then lack a helper process', async () => {
+  const container = { service: 'worker', state: 'running', startedAtMs: 1 };
+  const session = {
+    containers: [{ node: 'worker', container }],
+    taps: { listeningPorts: () => [] },
+    stores: { processesOf: async () => ['worker', ...(container.startedAtMs === 1 ? ['scheduler'] : [])] },
+    find: () => container,
+  };
+  const refresh = async () => {
+    if (container.startedAtMs > 1) return;
+    container.state = 'exited';
+    throw new OrreryError('container-gone', { container: 'worker' });
+  };
+  const calls: string[] = [];
+  const call = (method: string) => (calls.push(method), Object.assign(container, { state: 'running', startedAtMs: 2 }));
+  const services = new Services({ session, gates: { refresh }, client: { call } } as never);
+  await services.awaitRunning();
+  services.noteWorking();
+  await services.endIfCrashed('worker');
+  expect([calls, services.exits]).toEqual([['nodes.respawn'], [{ service: 'worker' }]]);
 });

@@ -1,6 +1,6 @@
 /** Keeps the copy's services running between experiments, which may kill or crash them. */
 import { setTimeout as delay } from 'node:timers/promises';
-import { OrreryError } from '#protocol/errors.ts';
+import { OrreryError, toOrreryError } from '#protocol/errors.ts';
 import type { Client } from '#contract/contract.ts';
 import type { ProjectSession } from '../project/project-session.ts';
 import type { Gates } from './gates.ts';
@@ -20,8 +20,10 @@ export class Services {
   readonly #context: { session: ProjectSession; gates: Gates; client: Client; signal: AbortSignal };
   /** The containers that ran at first, each with its start time and whether it listened. */
   readonly #known = new Map<string, { startedAtMs: number; listens: boolean }>();
-  /** By container that does not listen, how many processes it had at first. */
+  /** By container that does not listen, how many processes it has while it works. */
   readonly #processes = new Map<string, Promise<number>>();
+  /** Those of them that have been restarted since they were counted. */
+  readonly #uncounted = new Set<string>();
   readonly #killed = new Set<string>();
   #stopped: readonly string[] = [];
   #suspended: readonly string[] = [];
@@ -78,16 +80,16 @@ export class Services {
 
   /** Starts what has exited, and waits until it listens again. Throws `project-unwell`. */
   async awaitRunning(): Promise<void> {
-    const { session, gates, client, signal } = this.#context;
+    const { session, client, signal } = this.#context;
     const startMs = Date.now();
     for (; ; await delay(POLL_MS, undefined, { signal })) {
       const pending = [...this.#known].map(async ([node, { listens }]) =>
         (await this.#isReady(node, listens)) ? [] : node,
       );
       const nodes = (await Promise.all(pending)).flat();
-      if (nodes.length === 0) break;
+      if (nodes.length === 0 && (await this.#opensGates())) break;
       if (Date.now() - startMs > START_TIMEOUT_MS)
-        throw new OrreryError('project-unwell', { reason: `${nodes.join(', ')} did not start` });
+        throw new OrreryError('project-unwell', { reason: `${nodes.join(', ') || 'a container'} did not start` });
       for (const node of Date.now() - startMs > RESPAWN_MS ? nodes : []) await this.#endIdleContainer(node);
       const exited = nodes.filter((node) => session.find(node)?.state === 'exited');
       if (exited.length > 0) await client.call('nodes.respawn', { nodes: exited });
@@ -96,9 +98,33 @@ export class Services {
       const { startedAtMs = 0, service = node } = session.find(node) ?? {};
       if (startedAtMs === known.startedAtMs) continue;
       [known.startedAtMs, this.hasRestarted] = [startedAtMs, true];
+      if (!known.listens) this.#uncounted.add(node);
       if (!this.#killed.delete(node)) this.exits.push({ service });
     }
-    await gates.refresh();
+  }
+
+  /** False if a container has just exited. Nothing else shows that of a worker, until Docker reports it. */
+  async #opensGates(): Promise<boolean> {
+    try {
+      await this.#context.gates.refresh();
+      return true;
+    } catch (error) {
+      if (toOrreryError(error).code !== 'container-gone') throw error;
+      return false;
+    }
+  }
+
+  /** Once the application works. A worker may have come back without a helper process, such as RQ's scheduler. */
+  noteWorking(): void {
+    for (const node of this.#uncounted) {
+      // A job may still have a process of its own.
+      const counts = Promise.all([this.#processes.get(node), this.#countProcesses(node)]);
+      this.#processes.set(
+        node,
+        counts.then(([usual = 0, count]) => Math.min(usual, count || usual)),
+      );
+    }
+    this.#uncounted.clear();
   }
 
   /** Kills a container whose server has exited without it. One that has been restarted may only be slow. */

@@ -379,7 +379,8 @@ export class Tester {
       bench.services.hasRestarted = false;
       const { isAcknowledged = false, status = null } = plain.responses[0] ?? {};
       const isNormal = isAcknowledged && experiments.judge(plain).kind === null;
-      if (!isNormal) await delay(RETRY_MS, undefined, { signal: bench.signal });
+      if (isNormal) bench.services.noteWorking();
+      else await delay(RETRY_MS, undefined, { signal: bench.signal });
       return { status, isNormal };
     };
     const worksAfter = (hasRestarted: boolean) => worksAgain(withLogins(bench, write, repeat), hasRestarted);

@@ -141,7 +141,7 @@ export function remedyOf(experiments: Experiments, experiment: Experiment, sight
   const targets = unitsOf(normal).flatMap((unit) => (!unit.last.isJob && matters(normal, unit) ? unit.last.to : []));
   if (skipped.length > 0 && writers.length > 0 && new Set(targets).size === 1) return 'transaction';
   const isElsewhere = new Set([...differences, ...normal.effect].map(({ store }) => store)).size > 1;
-  return isElsewhere && !differences.every(({ store }) => store === action?.point.to && !normal.isUnreadable(store))
-    ? 'outbox'
-    : 'transaction';
+  const isCutDatabase = ({ store }: { store: string }): boolean =>
+    store === action?.point.to && !normal.isUnreadable(store) && !normal.setting.keyStores.includes(store);
+  return isElsewhere && !differences.every(isCutDatabase) ? 'outbox' : 'transaction';
 }

@@ -144,3 +144,15 @@ test.each([
     `resilience.write.fix.${remedy}`,
   );
 });
+
+test('a step in Redis is not told to join the transaction of a database', () => {
+  const count = call('INCR', { to: 'redis' });
+  const normal = { rows: [order, inserted('redis.count', { key: 'count' })], calls: [call('INSERT orders'), count] };
+  const notes = new Notes([{ request: 'POST /orders', appended: [] }]).learn(0, normal);
+  const plan = { write: 0, sent: [0], action: at('cut-before', count) };
+  for (const _ of [1, 2]) notes.run(plan, { rows: [order], calls: [call('INSERT orders')] });
+  notes.run({ write: 0, sent: [0] }, normal);
+  expect(writeRowsOf(notes.experiments, 0)[0]?.cells[0]?.weaknesses[0]?.remedy.text).toBe(
+    'resilience.write.fix.outbox',
+  );
+});
