@@ -1,0 +1,8 @@
+from django.apps import AppConfig
+
+
+class GivingConfig(AppConfig):
+    name = "giving"
+
+    def ready(self):
+        from . import signals  # noqa: F401
