@@ -137,6 +137,16 @@ test('nor has it if its request has only then stored the row that the job would 
   expect([kind, trigger]).toEqual(['lost-work', undefined]);
 });
 
+test('a webhook that is credited twice is a repeated write, also after a failed read', () => {
+  const [ping, credit] = [call('SELECT'), call('UPDATE users')];
+  const rows = (points: number) => [updated('users', { id: 1, points: 0 }, { points })];
+  const notes = new Notes([{ request: 'POST /hook', appended: [], hasIdentity: true }]);
+  notes.learn(0, { rows: rows(5), calls: [ping, credit] });
+  const calls = [{ ...ping, isUnserved: true as const }, credit, ping, credit];
+  const cut = notes.run({ write: 0, sent: [0, 0], action: cutOf(ping) }, { rows: rows(10), calls });
+  expect(notes.experiments.causesOf(cut)).toEqual([{ kind: 'repeated-write', places: ['db: users'] }]);
+});
+
 test('neither a poll nor a ping is taken for the check that has refused a repeat', () => {
   const [rows, poll] = [[inserted('offers', { id: 1 })], call('SELECT notices')];
   const reads = [call('SELECT offers'), poll, call('SELECT')];

@@ -2,7 +2,7 @@
 import { isKeyName } from '#protocol/store-reading.ts';
 import type { Action, Experiment } from '../recording/experiment-events.ts';
 import { isOtherState, type Difference } from './differences.ts';
-import { isJobRow, judgeSingle, split, type Judgement } from './judge.ts';
+import { isJobRow, isSurplus, judgeSingle, split, type Judgement } from './judge.ts';
 import { callKey, isWrite, type NormalOutcome, type UsualCall } from './normal-outcome.ts';
 import { placeOf, tableOf } from './encode.ts';
 import { at, endsTransaction, meetsJob, occurrencesOf, opensTransaction } from './points.ts';
@@ -132,6 +132,8 @@ export function judgeFailedRead(normal: NormalOutcome, experiment: Experiment): 
   const isDamage = (one: Difference): boolean => {
     if (normal.isInQueue(one) || isJobRow(normal, one) || isOtherState(one) || failed.includes(placeOf(one)))
       return false;
+    // The second delivery may move a number again, with or without that read.
+    if (experiment.sent.length > 1 && one.op === 'update' && isSurplus(one)) return false;
     if (one.type === 'extra') return one.op === 'delete' || one.table === tableOf(action.point);
     if (one.type !== 'value' || one.column === undefined) return false;
     return one.op === 'update' || one.seen?.isZero === true || isKeyName(one.column);
