@@ -129,7 +129,9 @@ const Mutation = {
 
   async updateTask(_, { projectId, id, ...input }, context) {
     await authorize(context, projectId);
-    const changes = Object.fromEntries(Object.entries(input).filter(([, value]) => value != null));
+    const changes = Object.fromEntries(
+      Object.entries(input).filter(([, value]) => value !== null && value !== undefined),
+    );
     const task = await findTask(db.manager, projectId, id);
     if (legacy) return db.manager.save('Task', { ...task, ...changes });
     await db.manager.update('Task', id, changes);

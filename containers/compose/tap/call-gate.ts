@@ -11,7 +11,7 @@ import { joinedTablesOf } from './joined-tables.ts';
 import type { HeldPacket } from './packet-queue.ts';
 import { FIN, Packet, RST, SYN, TCP } from './packet.ts';
 import { leavesTransactionOpen, sessionOf } from './transaction-start.ts';
-import { hashOf, readsToo, writeOf } from './writes.ts';
+import { hashOf, readsToo, setsInsertId, writeOf } from './writes.ts';
 
 /** A packet in the kernel's queue, with a copy of its bytes. */
 export type Queued = Pick<HeldPacket, 'id' | 'isOutgoing' | 'bytes'>;
@@ -268,6 +268,7 @@ export class CallGate {
       ...(write && { write }),
       ...(name === this.heldRead && { isHeld: true }),
       ...(mayRead && { readsToo: true }),
+      ...(protocol === 'mysql' && role === 'write' && decoded?.queries?.some(setsInsertId) && { setsInsertId: true }),
       ...(content && leavesTransactionOpen(protocol, content, text) && { isInTransaction: true }),
       ...(session && { session: this.#digestOf(session) }),
       ...(joins.length > 0 && { joins }),

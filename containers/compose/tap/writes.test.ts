@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { Wire } from './packets.testing.ts';
+import { setsInsertId } from './writes.ts';
 
 const resp = (line: string) =>
   `*${line.split(' ').length}\r\n${line.replaceAll(/(\S+) ?/g, (_, word: string) => `$${word.length}\r\n${word}\r\n`)}`;
@@ -84,4 +85,12 @@ test.each([
 
 test('a write whose body comes later has no hash', () => {
   expect(logged([post('', '')])).toEqual([{ write: 'once', hash: undefined }]);
+});
+
+test.each([
+  ['UPDATE ids SET value = LAST_INSERT_ID(value + ?)', true],
+  ['INSERT INTO tags (name) VALUES (?) ON DUPLICATE KEY UPDATE id = last_insert_id (id)', true],
+  ['INSERT INTO items (order_id) VALUES (LAST_INSERT_ID( ))', false],
+])('whether %s sets the id in its response', (redacted, expected) => {
+  expect(setsInsertId({ redacted })).toBe(expected);
 });

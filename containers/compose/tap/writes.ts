@@ -78,6 +78,9 @@ function changesWhenRepeated(statement: string): boolean {
 export const readsToo = (query: { redacted: string } | null): boolean =>
   /\b(?:SELECT|CALL)\b/i.test(query?.redacted ?? '');
 
+export const setsInsertId = (query: { redacted: string } | null): boolean =>
+  /\bLAST_INSERT_ID ?\((?! ?\))/i.test(query?.redacted ?? '');
+
 const HASH_CHARACTERS = 12;
 
 /** The audit's marks. */

@@ -34,6 +34,8 @@ export type GatedCall = {
   isHeld?: true;
   /** A write to PostgreSQL that may depend on other rows, because it has a subquery or calls a function. */
   readsToo?: true;
+  /** A write to MySQL with `LAST_INSERT_ID(…)`. If its table has any trigger, its response lacks that value. */
+  setsInsertId?: true;
   /** A transaction is open after it, although no call with the role `begin` may have come. */
   isInTransaction?: true;
   /** Equal for the calls of one MongoDB transaction, which belongs to no connection. */

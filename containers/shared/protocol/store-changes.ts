@@ -35,6 +35,8 @@ export type TrackingAction =
   | { type: 'changes' }
   | { type: 'locks' }
   | { type: 'rows'; table: string }
+  | { type: 'skip'; count: number }
+  | { type: 'spare'; table: string }
   | ({ type: 'add' } & Addition)
   | { type: 'pause' | 'fail' | 'expire'; ms: number }
   | { type: 'save' | 'restore'; state: number };

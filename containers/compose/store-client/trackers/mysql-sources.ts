@@ -32,7 +32,7 @@ const DEFINITIONS = [
   'drop_db',
   'create_trigger',
 ];
-const DATABASE_DENIED = 1044;
+const [DATABASE_DENIED, LOCK_TIMEOUT] = [1044, 1205];
 
 export class MysqlSources {
   /** The tables that exist now. */
@@ -42,6 +42,8 @@ export class MysqlSources {
   readonly #known = new Map<string, Source>();
   /** The tables to compare as a whole until the next save or restore. */
   readonly #unlogged = new Set<Source>();
+  /** The tables whose triggers are still to be dropped. */
+  readonly #spared = new Set<Source>();
   #database = TRACKING_NAMESPACE;
   #append = '';
   #definitions = -1;
@@ -100,6 +102,26 @@ export class MysqlSources {
       this.#definitions = definitions + (await status('SESSION')).definitions - own;
     }
     this.#uptimeS = uptimeS;
+    for (const source of this.#spared) await this.#dropTriggers(query, source);
+  }
+
+  /** The next `refresh` drops the table's triggers, and its checksum takes their place. */
+  spare(source: Source): void {
+    if (source.checksum === null) this.#spared.add(source);
+    source.checksum ??= '';
+  }
+
+  /** A transaction that has used the table keeps them, and may be waiting for this. They then stay until a later attempt. */
+  async #dropTriggers(query: Query, source: Source): Promise<void> {
+    const triggers = (await readTriggers(query)).get(source.table.from) ?? [];
+    await query('SET @timeout = @@lock_wait_timeout, lock_wait_timeout = 1');
+    try {
+      await dropLogTriggers(query, source.table, triggers);
+      this.#spared.delete(source);
+    } catch (error) {
+      if (errorNumberOf(error) !== LOCK_TIMEOUT) throw error;
+    }
+    await query('SET lock_wait_timeout = @timeout');
   }
 
   /** `checksums` are those of the tables without triggers. They are read first, so that no later write is taken as seen. */

@@ -296,6 +296,14 @@ class MysqlTracker implements Tracker {
     });
   }
 
+  spare(name: string): Promise<void> {
+    return this.#using(async (query) => {
+      for (const source of this.#sources.present.values())
+        if (this.#nameOf(source) === name) this.#sources.spare(source);
+      await this.#sources.refresh(query);
+    });
+  }
+
   #keyed(name: string): Table | undefined {
     return [...this.#sources.present.keys()].find((table) => this.#nameOf({ table }) === name && table.key.length > 0);
   }

@@ -133,6 +133,13 @@ export class PostgresDatabase {
     return [...this.#relations.values()].filter((one) => this.#nameOf(one) === table && one.key.length > 0);
   }
 
+  /** Leaves out the sequences that could run out, or that hand out ranges. */
+  async skip(query: Query, count: number): Promise<void> {
+    const oids = this.#sequences.map(({ oid }) => oid).join();
+    await query(`SELECT setval(seqrelid, coalesce(pg_sequence_last_value(seqrelid), seqstart) + ${count}) FROM pg_sequence
+      WHERE seqrelid = ANY('{${oids}}') AND seqincrement = 1 AND seqmax >= 2147483647`);
+  }
+
   async setDeadline(query: Query, sequence: string, ms: number): Promise<void> {
     if (this.#hasLog) await query(`SELECT setval('${sequence}', ${NOW_MS} + ${ms})`);
   }

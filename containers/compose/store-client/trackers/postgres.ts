@@ -132,6 +132,10 @@ class PostgresTracker implements Tracker {
     await this.#each((database, query) => database.add(query, addition));
   }
 
+  async skip(count: number): Promise<void> {
+    await this.#each((database, query) => database.skip(query, count));
+  }
+
   async pause(ms: number): Promise<void> {
     await this.#each((database, query) => database.setDeadline(query, PAUSE, ms));
   }

@@ -45,6 +45,10 @@ export type Tracker = {
   rows?(table: string): Promise<TableChange[]>;
   /** Tracked as the application's writes are. */
   add?(addition: Addition): Promise<void>;
+  /** From now on, the table is tracked without triggers. */
+  spare?(table: string): Promise<void>;
+  /** Skips this many numbers of each sequence, until the next restore. */
+  skip?(count: number): Promise<void>;
   pause?(ms: number): Promise<void>;
   fail?(ms: number): Promise<void>;
   expire?(ms: number): Promise<void>;

@@ -52,7 +52,7 @@ export async function watchPolls(
   for (const one of idle) smoke.push(one);
   const slow = slowPolls();
   const writes = lateWritesIn(setting, smoke, new Set([...gates.background, ...slow.keys()]));
-  return { polls, late: { polls: slow, writes } };
+  return { polls, late: { polls: slow, writes, jobs: smoke.filter(({ call }) => call.isJob) } };
 }
 
 /** Once a loop that is slower than the usual polls has fallen into a write's repeats. */

@@ -15,8 +15,8 @@ export type Bench = {
   services: Services;
   values: Values;
   setting: Pick<Setting, 'stores' | 'keyStores'>;
-  /** The polls that come only every few seconds, each with its queue, and the smoke test's writes that followed a silence. */
-  late: { polls: ReadonlyMap<string, string>; writes: readonly TimedCall[] };
+  /** The polls that come only every few seconds, each with its queue, the smoke test's writes that followed a silence, and those of its jobs. */
+  late: { polls: ReadonlyMap<string, string>; writes: readonly TimedCall[]; jobs: readonly TimedCall[] };
   signal: AbortSignal;
   writes: Writes;
 };

@@ -1,7 +1,9 @@
 /** Delays traffic between containers for the time of one experiment. */
 import { randomUUID } from 'node:crypto';
+import { toOrreryError } from '#protocol/errors.ts';
 import type { TapFault } from '#protocol/tap.ts';
 import type { ProjectSession } from '../project/project-session.ts';
+import type { Tap } from '../tap/tap.ts';
 
 /** The delay expires by itself, in case an experiment never ends. */
 const LEASE_MS = 120_000;
@@ -16,19 +18,25 @@ export async function withDelay<Result>(
   delayMs: number,
   work: () => Promise<Result>,
 ): Promise<Result> {
-  const tapped = await Promise.all(
-    links.map(async ({ node, direction, peers }) => {
-      const tap = await session.taps.tapOf(node);
-      if (tap === null) throw new Error(`the traffic of ${node} cannot be delayed`);
-      return { tap, direction, peers: peers.flatMap((peer) => session.find(peer)?.addresses ?? []) };
-    }),
-  );
   const id = `sandbox-delay-${randomUUID()}`;
   const effects = [{ kind: 'delay', delayMs, jitterMs: 0 } as const];
+  const delayed: Tap[] = [];
+  const apply = async ({ node, direction, peers }: Link): Promise<void> => {
+    const tap = await session.taps.tapOf(node);
+    if (tap === null && session.find(node)?.state !== 'running') return;
+    if (tap === null) throw new Error(`the traffic of ${node} cannot be delayed`);
+    const addresses = peers.flatMap((peer) => session.find(peer)?.addresses ?? []);
+    delayed.push(tap);
+    await tap.apply({ id, direction, peers: addresses, effects, forMs: LEASE_MS });
+  };
   try {
-    for (const { tap, ...scope } of tapped) await tap.apply({ id, ...scope, effects, forMs: LEASE_MS });
+    // An earlier fault may have crashed a worker, which then has no traffic to delay.
+    for (const link of links)
+      await apply(link).catch((error: unknown) => {
+        if (toOrreryError(error).code !== 'container-gone') throw error;
+      });
     return await work();
   } finally {
-    await Promise.allSettled(tapped.map(({ tap }) => tap.heal(id)));
+    await Promise.allSettled(delayed.map((tap) => tap.heal(id)));
   }
 }

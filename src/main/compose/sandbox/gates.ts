@@ -2,17 +2,19 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { GatedCall, GateEvent, GateVerdict } from '#protocol/call-gate.ts';
 import { HOST } from '#core/compose/resilience/edge.ts';
+import { placeUsedBy, tableOf } from '#core/compose/resilience/experiments/encode.ts';
 import { callKey, isWrite } from '#core/compose/resilience/experiments/normal-outcome.ts';
 import { WorkerWatch } from '#core/compose/resilience/experiments/slow-workers.ts';
 import { VaryingStatements } from '#core/compose/resilience/experiments/varying-statements.ts';
 import type { ExperimentCall } from '#core/compose/resilience/recording/experiment-events.ts';
 import type { ProjectSession } from '../project/project-session.ts';
 import type { Tap } from '../tap/tap.ts';
-import type { Catalog } from './catalog.ts';
+import { Catalog } from './catalog.ts';
 import { withDelay, type Link } from './delays.ts';
 import { OpenTransactions } from './open-transactions.ts';
-import type { Poolers } from './poolers.ts';
-import type { Replication } from './replication.ts';
+import { Poolers } from './poolers.ts';
+import { Replication } from './replication.ts';
+import type { TrackedStores } from './tracked-stores.ts';
 
 export type SeenCall = {
   call: ExperimentCall;
@@ -54,6 +56,7 @@ export class Gates {
   readonly varying = new VaryingStatements();
   readonly replication: Replication;
   readonly #session: ProjectSession;
+  readonly #stores: TrackedStores;
   readonly #poolers: Poolers;
   readonly catalog: Catalog;
   readonly #gated = new Map<string, Tap>();
@@ -64,10 +67,14 @@ export class Gates {
   readonly #respondedMs = new Map<string, number>();
   /** The latest HTTP writes. The body of a response may follow after its call has ended. */
   readonly #issuing = new Map<string, SeenCall>();
+  readonly #spared = new Map<string, Promise<void>>();
   #activeMs = 0;
 
-  constructor(session: ProjectSession, replication: Replication, poolers: Poolers, catalog: Catalog) {
-    [this.#session, this.replication, this.#poolers, this.catalog] = [session, replication, poolers, catalog];
+  constructor(session: ProjectSession, stores: TrackedStores) {
+    const names = [...stores.stores.map(({ name }) => name), ...stores.untracked.map(({ service }) => service)];
+    const databases = stores.stores.flatMap(({ name, system }) => (system === 'redis' ? [] : name));
+    [this.#session, this.#stores, this.replication] = [session, stores, new Replication(session, stores)];
+    [this.#poolers, this.catalog] = [new Poolers(names), new Catalog(databases, stores.tables)];
   }
 
   /** Opens the gate of each container that has a new tap. Throws `fault-not-possible`. */
@@ -186,7 +193,19 @@ export class Gates {
       send(verdict);
     };
     if (isActivity) this.#activeMs = Date.now();
-    Promise.resolve(this.decide(seen)).then(release, () => release('pass'));
+    const ready = event.call.setsInsertId && this.#spare(seen.call);
+    Promise.all([this.decide(seen), ready]).then(
+      ([verdict]) => release(verdict),
+      () => release('pass'),
+    );
+  }
+
+  /** Orrery's triggers must be gone before the first such call is served. */
+  #spare(call: ExperimentCall): Promise<void> {
+    const known = this.#spared.get(placeUsedBy(call));
+    const spared = known ?? this.#stores.spare(call.to, tableOf(call)).catch(() => undefined);
+    this.#spared.set(placeUsedBy(call), spared);
+    return spared;
   }
 
   #joinTransaction(key: string): void {

@@ -69,3 +69,18 @@ test('the pages before and after a write get their own states, whenever their ca
   await journey.end();
   expect([...journey.reads.values()].map((read) => read.state)).toEqual([0, 2]);
 });
+
+test('a worker waits for the response to the request that has queued its job', async () => {
+  const stores = { changes: async () => [], save: async () => 0, stores: [{ name: 'redis', system: 'redis' }] };
+  const gates = { quietMs: Infinity, catalog: new Catalog() } as Gates;
+  const journey = new Journey(stores as unknown as TrackedStores, gates, 0, () => undefined);
+  const { promise: ended, resolve: respond } = Promise.withResolvers<void>();
+  const write = (to: string, isJob?: true) => gates.decide({ call: { role: 'write', to, isJob } } as SeenCall);
+  await gates.decide({ isEntry: true, call: { role: 'write' }, ended } as SeenCall);
+  expect([write('redis', true), write('redis'), write('db', true)]).toEqual(['pass', 'pass', 'pass']);
+  const held = write('redis', true);
+  expect(await Promise.race([Promise.resolve(held), Promise.resolve('held')])).toBe('held');
+  respond();
+  expect(await held).toBe('pass');
+  await journey.end();
+});

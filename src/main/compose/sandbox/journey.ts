@@ -50,6 +50,8 @@ const POLL_MS = 15;
 const QUIET_MS = 60;
 /** A slow write, or a busy application, holds back the next write for at most this long. */
 const [RESPONSE_MS, SETTLE_MS] = [10_000, 1_000];
+/** A request may also wait for its job. */
+const HEAD_START_MS = 500;
 /** A capture that has not arrived after this long is not expected. */
 const CAPTURE_MS = 3_000;
 /** Bounds the memory. */
@@ -109,6 +111,8 @@ export class Journey {
   readonly #awaited = new Map<string, Step[]>();
   readonly #named = new Map<string, NamedStep>();
   #turn: Promise<unknown> = Promise.resolve();
+  /** The latest write, and by each Redis that it has written to, when workers may go on. */
+  #latest: { ended: Promise<void>; headStarts: Map<string, Promise<'pass'>> } | null = null;
   #failure: unknown = null;
   /** When a request last wrote, other than over HTTP. */
   #writtenMs = 0;
@@ -169,9 +173,28 @@ export class Journey {
     return this.#state;
   }
 
-  #log({ call, isEntry }: SeenCall): 'pass' {
+  #log(seen: SeenCall): 'pass' | Promise<'pass'> {
+    const { call, isEntry } = seen;
     if (call.role === 'write' && !call.isJob && !call.isHttp) this.#writtenMs = Date.now();
     if (!isEntry && call.role === 'write' && this.calls.length < CALLS_MAX) this.calls.push({ call, atMs: Date.now() });
+    return this.#keepBehind(seen);
+  }
+
+  /**
+   * The gate slows a request, so a job that it queues before its commit would overtake it, and fail the smoke test. A worker's
+   * writes to that Redis therefore wait for the response.
+   */
+  #keepBehind({ call }: SeenCall): 'pass' | Promise<'pass'> {
+    const request = this.#latest;
+    if (request === null || call.role !== 'write') return 'pass';
+    if (!this.#stores.stores.some(({ name, system }) => name === call.to && system === 'redis')) return 'pass';
+    if (call.isJob) return request.headStarts.get(call.to) ?? 'pass';
+    const limit = delay(HEAD_START_MS, undefined, { ref: false });
+    if (!request.headStarts.has(call.to))
+      request.headStarts.set(
+        call.to,
+        Promise.race([request.ended, limit]).then(() => 'pass'),
+      );
     return 'pass';
   }
 
@@ -181,6 +204,7 @@ export class Journey {
     this.#turn = begun
       .then((step) => {
         this.steps.push(step);
+        this.#latest = { ended, headStarts: new Map() };
         const key = `${callee} ${callerPort}`;
         this.#awaited.set(key, [...(this.#awaited.get(key) ?? []), step]);
         return this.#finish(step, ended);

@@ -4,10 +4,8 @@ import type { GateEvent } from '#protocol/call-gate.ts';
 import { Values } from '#core/compose/resilience/experiments/encode.ts';
 import { inserted } from '#core/compose/resilience/experiments/experiments.testing.ts';
 import type { Bench } from './bench.ts';
-import { Catalog } from './catalog.ts';
 import { Gates } from './gates.ts';
 import { runExperiment } from './lab.ts';
-import { Poolers } from './poolers.ts';
 
 /** The gate of one database. Like a real tap, it sends the events in `batch` before any response. */
 async function openGate() {
@@ -18,7 +16,7 @@ async function openGate() {
   const tap = { gate, decide: () => undefined, isListening: flush };
   const taps = { listeningPorts: () => [], tapOf: async () => tap, ignoredAddresses: new Set() };
   const session = { containers: [{ node: 'db', container: { addresses: [] } }], taps, find: () => undefined };
-  const gates = new Gates(session as never, { connects: () => false } as never, new Poolers([]), new Catalog());
+  const gates = new Gates(session as never, { stores: [], untracked: [] } as never);
   await gates.refresh();
   const benchWith = (changes: () => Promise<unknown>, writes = {}) =>
     ({
@@ -28,7 +26,13 @@ async function openGate() {
       late: { polls: new Map() },
       services: { exits: [], awaitRunning: async () => undefined },
       stores: { restore: async () => undefined, changes },
-      writes: { stateOf: () => 0, begin: async () => null, hiddenStoreOf: () => undefined, ...writes },
+      writes: {
+        stateOf: () => 0,
+        begin: async () => null,
+        idsToSkip: () => 0,
+        hiddenStoreOf: () => undefined,
+        ...writes,
+      },
     }) as unknown as Bench;
   return { emit: (event: GateEvent) => emit(event), batch, flush, benchWith };
 }

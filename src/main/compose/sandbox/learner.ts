@@ -35,6 +35,7 @@ import type {
 } from '#core/compose/resilience/recording/experiment-events.ts';
 import { pollsOf, watchSlowLoops } from './background.ts';
 import type { FreshCopy } from './fresh-copies.ts';
+import { FreshIds } from './fresh-ids.ts';
 import { HeadStarts } from './head-start.ts';
 import { renewSession } from './logins.ts';
 import { Schedules } from './schedules.ts';
@@ -56,6 +57,7 @@ const rejection = ({ responses: [response] }: Experiment): ResilienceMessage | n
     : message('resilience.write.untested.rejected', { status: response?.status ?? 'none' });
 
 export class Learner {
+  readonly freshIds: FreshIds;
   readonly #context: Context;
   readonly #tester: Tester;
   /** By write, the fresh copies that have not been tried. */
@@ -75,7 +77,7 @@ export class Learner {
 
   constructor(context: Context, tester: Tester) {
     [this.#context, this.#tester, this.#headStarts] = [context, tester, new HeadStarts(context)];
-    this.#schedules = new Schedules(tester);
+    [this.#schedules, this.freshIds] = [new Schedules(tester), new FreshIds(context, tester)];
   }
 
   /** Returns why the write cannot be tested, or null. */
@@ -123,6 +125,7 @@ export class Learner {
     if (unscheduled && this.#addScheduledWrites(unscheduled)) return this.#learn(write, drained);
     second = unscheduled ?? second;
     const normal = outcome();
+    if (await this.freshIds.bringJobBack(write, normal)) return this.#learn(write);
     if (this.#addVarying(normal)) return this.#learn(write, drained);
     // The job of a rare schedule has fallen into the first repeat by chance.
     const lacksJob = unservedIn(alone, second).some(({ isJob }) => isJob);

@@ -1,8 +1,6 @@
 import { expect, test } from 'vitest';
 import type { GateEvent } from '#protocol/call-gate.ts';
-import { Catalog } from './catalog.ts';
 import { Gates } from './gates.ts';
-import { Poolers } from './poolers.ts';
 
 /** Makes the calls twice, and returns those that an experiment sees the second time. Each is `from to protocol`. */
 async function seenOf(calls: string[]): Promise<string[]> {
@@ -11,17 +9,17 @@ async function seenOf(calls: string[]): Promise<string[]> {
   const containers = ['api', 'pool', 'db', 'archive'].map((node) => ({ node, container: { addresses: [node] } }));
   const taps = { listeningPorts: () => [], tapOf, ignoredAddresses: new Set() };
   const session = { containers, taps, find: () => undefined };
-  const gates = new Gates(
-    session as never,
-    { connects: () => false } as never,
-    new Poolers(['db', 'archive']),
-    new Catalog(),
-  );
+  const stores = ['db', 'archive'].map((name) => ({ name, nodes: [name] }));
+  const gates = new Gates(session as never, { stores, untracked: [] } as never);
   await gates.refresh();
   const seen: string[] = [];
   for (let round = 0; round < 2; round += 1) {
     for (const [peer, to = '', protocol] of calls.map((call) => call.split(' ')))
-      listeners.get(to)?.({ type: 'call', atMs: 0, call: { peer, protocol, role: 'read' } } as GateEvent);
+      listeners.get(to)?.({
+        type: 'call',
+        atMs: 0,
+        call: { peer, protocol, command: 'SELECT', role: 'read' },
+      } as GateEvent);
     gates.decide = ({ call }) => (seen.push(`${call.from} ${call.to}`), 'pass');
   }
   return seen;

@@ -88,7 +88,7 @@ export class Procedure {
       learner.expect(write, calls);
       await begin(write);
     });
-    this.#noteLateWrites(search.unexplained);
+    this.#noteLateWrites([...search.unexplained, ...learner.freshIds.unexplained]);
     for (const names of ignoredStatusesOf(experiments)) this.#note(message('resilience.write.status', names));
     const lists = {
       optional: optionalStepsOf(experiments).join(', '),

@@ -5,6 +5,7 @@ import { followUpHoldsOf, staleEditsOf } from '#core/compose/resilience/experime
 import { cacheHoldsOf, readHoldsOf } from '#core/compose/resilience/experiments/cache-points.ts';
 import { takesEffect } from '#core/compose/resilience/experiments/pairs.ts';
 import { holdsAtOnceOf, holdsOf, isRace, overlapsOf } from '#core/compose/resilience/experiments/points.ts';
+import { reloadHoldsOf } from '#core/compose/resilience/experiments/reloads.ts';
 import { readsShowing, showsSecond } from '#core/compose/resilience/experiments/stale-reads.ts';
 import type { Experiment } from '#core/compose/resilience/recording/experiment-events.ts';
 import { besideSibling } from './clients.ts';
@@ -169,7 +170,8 @@ export class Races {
     ];
     for (const [first, second] of orders.slice(0, isSymmetric ? 1 : 2)) {
       const normals = [experiments.normalOf(first), experiments.normalOf(second)] as const;
-      for (const action of [...holdsOf(...normals), ...holdsAtOnceOf(...normals), ...overlapsOf(...normals)]) {
+      const choices = [holdsOf, holdsAtOnceOf, overlapsOf, ...(write === other ? [] : [reloadHoldsOf])];
+      for (const action of choices.flatMap((choose) => choose(...normals))) {
         const plan = { write, sent: [first, second], action };
         const isWrong = await this.#tester.test(plan);
         held.push(...experiments.like(plan).slice(-1));

@@ -17,14 +17,11 @@ import { awaitReady } from '../resilience/await-ready.ts';
 import type { LearningService } from '../resilience/learning-service.ts';
 import type { ResilienceOptions } from '../resilience/run-resilience.ts';
 import { possibleCallbacksIn } from './callbacks.ts';
-import { Catalog } from './catalog.ts';
 import { Gates } from './gates.ts';
 import { Journey } from './journey.ts';
 import { seenIn, writesOf, type LearnedWrite } from './learned-writes.ts';
 import { namedWrites } from './named-writes.ts';
 import { chooseTraffic } from './outage-traffic.ts';
-import { Poolers } from './poolers.ts';
-import { Replication } from './replication.ts';
 import { possibleRivalsIn } from './rival-reads.ts';
 import { runExperiments } from './run-experiments.ts';
 import { Services } from './services.ts';
@@ -75,14 +72,7 @@ export class SandboxService {
     const { user = process.env['ORRERY_STORE_USER'], password = process.env['ORRERY_STORE_PASSWORD'] } =
       storeLogin ?? {};
     const stores = await trackStores(session, { ...(user && { user }), ...(password && { password }) });
-    const names = [...stores.stores.map(({ name }) => name), ...stores.untracked.map(({ service }) => service)];
-    const databases = stores.stores.flatMap(({ name, system }) => (system === 'redis' ? [] : name));
-    const gates = new Gates(
-      session,
-      new Replication(session, stores),
-      new Poolers(names),
-      new Catalog(databases, stores.tables),
-    );
+    const gates = new Gates(session, stores);
     const publish = (): void => this.#seen.set(seenIn(journey));
     const journey = new Journey(stores, gates, await stores.save(), publish);
     this.#tracked = { stores, gates, journey };

@@ -51,6 +51,8 @@ type Entry = {
   overtakers?: readonly ServiceEdge[] | undefined;
 };
 
+const IDS_PER_EXPERIMENT = 1_000;
+
 const holds = ({ body, headers }: HttpResponse, text: string): boolean =>
   `${body} ${headers['location']}`.includes(text);
 
@@ -62,6 +64,8 @@ export class Writes {
   readonly sessions: { write: number; renew: Renew }[] = [];
   /** The learned writes that have failed when they, or a variant, were last sent. */
   readonly failing = new Set<number>();
+  /** The learned writes whose experiments need ids that no earlier one has had. */
+  readonly withFreshIds = new Set<number>();
   readonly #options: Pick<ResilienceOptions, 'client' | 'signal' | 'expected'>;
   readonly #entries: Entry[];
   /** Files and memory outlast a run, so a retest must not use the same marks. */
@@ -71,6 +75,7 @@ export class Writes {
   /** After a fault, such a response may mean a failure. */
   #isInterrupted = false;
   #serial = 0;
+  #skippedIds = 0;
   /** The requests of the present experiment, where they differ from the original ones. */
   #prepared = new Map<number, ProjectRequest | undefined>();
   /** The latest response to each write. */
@@ -109,6 +114,12 @@ export class Writes {
     if (entry === undefined) return () => undefined;
     this.#entries[write] = { ...entry, copy, state: copy.state, successes: entry.successes.slice(0, 1) };
     return () => (this.#entries[write] = entry);
+  }
+
+  /** How many ids the next experiment with these writes must skip. */
+  idsToSkip(some: readonly number[]): number {
+    const needsFresh = some.some((write) => this.withFreshIds.has(this.#entries[write]?.parent ?? write));
+    return needsFresh ? (this.#skippedIds += IDS_PER_EXPERIMENT) : 0;
   }
 
   hiddenStoreOf(write: number): string | undefined {

@@ -172,6 +172,24 @@ describe.for(Object.entries(SERVERS))('%s', ([product, start]) => {
     await expectTrackedAddition(tracked);
   });
 
+  test.for(['', 'BEGIN; SELECT * FROM ids'])(
+    'a spared table reports its LAST_INSERT_ID(…), after "%s"',
+    async (use) => {
+      const { app, tracked } = await setUp();
+      await app('CREATE TABLE ids (n int PRIMARY KEY, value int); INSERT INTO ids VALUES (1, 1000)');
+      const draw = () => app('UPDATE ids SET value = LAST_INSERT_ID(value + 1)');
+      const state = await tracked.save();
+      if (use) await app(use);
+      await tracked.spare('db', 'ids');
+      await app('COMMIT');
+      if (use) await tracked.restore(state);
+      expect(await draw()).toMatchObject({ insertId: 1001 });
+      expect((await tracked.changes()).map(({ after }) => after)).toEqual([{ n: 1, value: 1001 }]);
+      await tracked.restore(state);
+      expect(await draw()).toMatchObject({ insertId: 1001 });
+    },
+  );
+
   test('a write under LOCK TABLES is tracked, as is SET NULL in a table without a key', async () => {
     const { app, tracked } = await setUp();
     await app(`CREATE TABLE visits (user_id int, n int, FOREIGN KEY (user_id) REFERENCES users (id) ON DELETE SET NULL);

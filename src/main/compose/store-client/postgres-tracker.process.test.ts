@@ -181,6 +181,18 @@ test('a number that Orrery has lowered is restored', async () => {
   await expectTrackedAddition(tracked);
 });
 
+test('ids are skipped until the next restore, except those that could run out', async () => {
+  const { app, tracked } = await setUp();
+  await app.query('CREATE SEQUENCE wide; CREATE SEQUENCE narrow AS smallint');
+  const next = async () =>
+    (await app.query(`SELECT nextval('wide')::int AS wide, nextval('narrow')::int AS narrow`)).rows;
+  const state = await tracked.save();
+  await tracked.skip(50_000);
+  expect(await next()).toEqual([{ wide: 50_002, narrow: 1 }]);
+  await tracked.restore(state);
+  expect(await next()).toEqual([{ wide: 1, narrow: 1 }]);
+});
+
 test('a restore puts rows back in the order of their key, and reserves no range of ids twice', async () => {
   const { app, tracked } = await setUp();
   await app.query('CREATE SEQUENCE ranges INCREMENT 50; INSERT INTO billing.orders VALUES (9), (10)');

@@ -14,7 +14,7 @@ const setupOf = (experiments: Experiments, experiment: Experiment): Setup | unde
 
 export function conditionsOf(experiments: Experiments, experiment: Experiment): Conditions {
   const setup = setupOf(experiments, experiment);
-  const read = experiment.action?.isRead && experiment.action.point.command;
+  const read = experiment.action?.isRead && !isRace(experiment) && experiment.action.point.command;
   const statement = experiment.action?.type === 'error' && experiment.action.point.command;
   return {
     requests: requestsOf(experiments, experiment),

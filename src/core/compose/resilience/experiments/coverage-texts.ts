@@ -81,9 +81,9 @@ export const coverageTexts: Record<ResilienceMessage['text'], Text> = {
     'no se pudo reducir un número guardado que puede ser un límite, así que no se compitió por su última unidad. Haga que la prueba cree un límite pequeño: {request}',
   ],
   'resilience.write.late': [
-    'background writes of the smoke test that were not tested, because they are timers or come too late: {names}',
-    'écritures d’arrière-plan du test de fumée non testées, car elles sont périodiques ou trop tardives : {names}',
-    'escrituras en segundo plano de la prueba de humo sin probar, porque son periódicas o llegan demasiado tarde: {names}',
+    'background writes of the smoke test that were not tested, because they are timers, come too late or follow no repeat: {names}',
+    'écritures d’arrière-plan du test de fumée non testées, car elles sont périodiques, trop tardives ou ne suivent aucune répétition : {names}',
+    'escrituras en segundo plano de la prueba de humo sin probar, porque son periódicas, llegan demasiado tarde o no siguen a ninguna repetición: {names}',
   ],
   'resilience.write.slow-worker': [
     'the jobs of {service} were not tested, because it pauses for more than 11 s between polls. It ran only to repair wrong outcomes. Shorten that pause for the test',

@@ -147,7 +147,7 @@ const plan = z.object({
       awaitsJobs: flag,
       /** For a cut or a kill: the second write is sent again for as long as it is refused. */
       isRetried: flag,
-      /** For a cut: the call is a read. With `isInRepeat`, it is one of the second delivery. */
+      /** For a cut or a hold: the call is a read. With `isInRepeat`, it is one of the second delivery. */
       isRead: flag,
       isInRepeat: flag,
       /** For `cut-before`: the caller gets status 503 in place of a reset. */
