@@ -1,4 +1,5 @@
 /** Sends a write again after it has taken effect, if that must not have an effect a second time. */
+import { jobsMs } from '#core/compose/resilience/experiments/patience.ts';
 import { countsAgain } from '#core/compose/resilience/experiments/second-counts.ts';
 import { deletesAgain } from '#core/compose/resilience/experiments/second-deletions.ts';
 import { amountsMovedAgain, isDueOnce } from '#core/compose/resilience/experiments/second-transitions.ts';
@@ -13,7 +14,16 @@ export async function sendInTurn(context: Context, tester: Tester, write: number
 
 async function deliverAgain(context: Context, tester: Tester, write: number): Promise<void> {
   if (await tester.test({ write, sent: [write, write] })) return;
-  for (const late of afterLaterWrites(context, write)) if (await tester.test({ write: late, sent: [late] })) return;
+  const { bench, experiments } = context;
+  const waitMs = jobsMs(experiments.normalOf(write));
+  for (const late of afterLaterWrites(context, write)) {
+    // A later write's job may be pending in that state, and would be taken for this one's.
+    if (waitMs > 0) {
+      const { lateMs } = await tester.attempt({ write: late, sent: [] }, () => waitMs);
+      if (lateMs > 0) bench.writes.drain(late, await bench.stores.save(), lateMs);
+    }
+    if (await tester.test({ write: late, sent: [late] })) return;
+  }
 }
 
 /** A deletion, a change of state, or a row that exists only once must not move its amount a second time. */

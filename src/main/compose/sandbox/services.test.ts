@@ -73,7 +73,7 @@ test('a worker whose exit only its gate shows is started again, and may then lac
   const call = (method: string) => (calls.push(method), Object.assign(container, { state: 'running', startedAtMs: 2 }));
   const services = new Services({ session, gates: { refresh }, client: { call } } as never);
   await services.awaitRunning();
-  services.noteWorking();
+  services.noteWorking(['worker']);
   await services.endIfCrashed('worker');
   expect([calls, services.exits]).toEqual([['nodes.respawn'], [{ service: 'worker' }]]);
 });

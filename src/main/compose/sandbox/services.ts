@@ -114,9 +114,10 @@ export class Services {
     }
   }
 
-  /** Once the application works. A worker may have come back without a helper process, such as RQ's scheduler. */
-  noteWorking(): void {
-    for (const node of this.#uncounted) {
+  /** Once these services have made their calls. A worker may have come back without a helper process, such as RQ's scheduler. */
+  noteWorking(services: readonly string[]): void {
+    for (const node of services.flatMap((service) => this.nodesOf(service))) {
+      if (!this.#uncounted.delete(node)) continue;
       // A job may still have a process of its own.
       const counts = Promise.all([this.#processes.get(node), this.#countProcesses(node)]);
       this.#processes.set(
@@ -124,7 +125,6 @@ export class Services {
         counts.then(([usual = 0, count]) => Math.min(usual, count || usual)),
       );
     }
-    this.#uncounted.clear();
   }
 
   /** Kills a container whose server has exited without it. One that has been restarted may only be slow. */

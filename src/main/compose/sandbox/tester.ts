@@ -379,7 +379,7 @@ export class Tester {
       bench.services.hasRestarted = false;
       const { isAcknowledged = false, status = null } = plain.responses[0] ?? {};
       const isNormal = isAcknowledged && experiments.judge(plain).kind === null;
-      if (isNormal) bench.services.noteWorking();
+      if (isNormal) bench.services.noteWorking(plain.calls.map(({ from }) => from));
       else await delay(RETRY_MS, undefined, { signal: bench.signal });
       return { status, isNormal };
     };

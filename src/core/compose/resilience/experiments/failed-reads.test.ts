@@ -131,7 +131,7 @@ test('nor has it if its request has only then stored the row that the job would 
   const notes = learned([lookup, store, finish], [inserted('orders', { id: 1, charge_id: 'ch_1' })]);
   const seen = {
     rows: [inserted('orders', { id: 1, charge_id: null })],
-    calls: [{ ...lookup, isUnserved: true as const }, store],
+    calls: [{ ...lookup, isUnserved: true as const }, store, call('DELETE carts', { from: 'clock', isJob: true })],
   };
   const { kind, trigger } = notes.experiments.judge(notes.run({ write: 0, sent: [0], action: cutOf(lookup) }, seen));
   expect([kind, trigger]).toEqual(['lost-work', undefined]);

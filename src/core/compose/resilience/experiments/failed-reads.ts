@@ -123,10 +123,12 @@ export function judgeFailedRead(normal: NormalOutcome, experiment: Experiment): 
   const { action } = experiment;
   if (!action || action.isInRepeat || !goesOnWithoutRead(normal, experiment)) return usual;
   // A job that gives up leaves what its request has stored, which is no fallback.
-  const later = experiment.calls.slice(experiment.calls.findIndex(({ isUnserved }) => isUnserved));
+  const later = experiment.calls
+    .slice(experiment.calls.findIndex(({ isUnserved }) => isUnserved))
+    .filter(({ from, isJob }) => isJob && from === action.point.from);
   const givesUp =
     meetsJob(normal, experiment) &&
-    !later.some((call) => call.isJob && isWrite(call) && !endsTransaction(call) && !normal.isQueue(call.to));
+    !later.some((call) => isWrite(call) && !endsTransaction(call) && !normal.isQueue(call.to));
   // The row of a job that has failed says so, and its progress of zero is no fallback.
   const failed = meetsJob(normal, experiment) ? usual.differences.filter(isOtherState).map(placeOf) : [];
   const isDamage = (one: Difference): boolean => {
