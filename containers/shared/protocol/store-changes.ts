@@ -35,7 +35,7 @@ export type TrackingAction =
   | { type: 'changes' }
   | { type: 'locks' }
   | { type: 'rows'; table: string }
-  | { type: 'skip'; count: number }
+  | { type: 'skip-ids'; count: number }
   | { type: 'spare'; table: string }
   | ({ type: 'add' } & Addition)
   | { type: 'pause' | 'fail' | 'expire'; ms: number }

@@ -134,7 +134,7 @@ export class PostgresDatabase {
   }
 
   /** Leaves out the sequences that could run out, or that hand out ranges. */
-  async skip(query: Query, count: number): Promise<void> {
+  async skipIds(query: Query, count: number): Promise<void> {
     const oids = this.#sequences.map(({ oid }) => oid).join();
     await query(`SELECT setval(seqrelid, coalesce(pg_sequence_last_value(seqrelid), seqstart) + ${count}) FROM pg_sequence
       WHERE seqrelid = ANY('{${oids}}') AND seqincrement = 1 AND seqmax >= 2147483647`);

@@ -132,8 +132,8 @@ class PostgresTracker implements Tracker {
     await this.#each((database, query) => database.add(query, addition));
   }
 
-  async skip(count: number): Promise<void> {
-    await this.#each((database, query) => database.skip(query, count));
+  async skipIds(count: number): Promise<void> {
+    await this.#each((database, query) => database.skipIds(query, count));
   }
 
   async pause(ms: number): Promise<void> {

@@ -49,7 +49,7 @@ async function perform(system: TrackedSystem, request: TrackingRequest): Promise
   if (action.type === 'changes') return named(await tracker.changes());
   if (action.type === 'rows') return named(await tracker.rows?.(action.table));
   if (action.type === 'spare') return (await tracker.spare?.(action.table), {});
-  if (action.type === 'skip') return (await tracker.skip?.(action.count), {});
+  if (action.type === 'skip-ids') return (await tracker.skipIds?.(action.count), {});
   if (action.type === 'add') return (await tracker.add?.(action), {});
   if (action.type === 'locks') return tracker.hasLockWait ? { hasLockWait: await tracker.hasLockWait() } : {};
   if ('ms' in action) return (await tracker[action.type]?.(action.ms), {});

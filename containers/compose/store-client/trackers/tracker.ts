@@ -48,7 +48,7 @@ export type Tracker = {
   /** From now on, the table is tracked without triggers. */
   spare?(table: string): Promise<void>;
   /** Skips this many numbers of each sequence, until the next restore. */
-  skip?(count: number): Promise<void>;
+  skipIds?(count: number): Promise<void>;
   pause?(ms: number): Promise<void>;
   fail?(ms: number): Promise<void>;
   expire?(ms: number): Promise<void>;

@@ -66,7 +66,7 @@ export async function runExperiment(bench: Bench, plan: ExperimentPlan, timing: 
 /** Sends the steps of the plan's fresh copies, and returns what they have changed. */
 async function prepare(bench: Bench, plan: ExperimentPlan): Promise<RowChange[]> {
   const skipped = bench.writes.idsToSkip([plan.write, ...plan.sent]);
-  if (skipped > 0) await bench.stores.skip(skipped);
+  if (skipped > 0) await bench.stores.skipIds(skipped);
   const settleMs = await bench.writes.begin(plan);
   if (settleMs === null) return [];
   await untilQuiet(bench, 2 * settleMs);

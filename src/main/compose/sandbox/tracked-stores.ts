@@ -26,7 +26,7 @@ export type TrackedStores = {
   /** Tracks this table of MySQL without triggers, which makes each comparison read all of it. */
   spare(store: string, table: string): Promise<void>;
   /** Skips this many numbers of PostgreSQL's sequences, until the next restore. */
-  skip(count: number): Promise<void>;
+  skipIds(count: number): Promise<void>;
   /** Keeps each statement that writes to PostgreSQL from ending, for this long or until the next call. */
   pause(ms: number): Promise<void>;
   /** Makes each statement that changes a row of this SQL store fail, for this long or until the next call. */
@@ -117,7 +117,7 @@ export async function trackStores(project: ReadableProject, login: Login): Promi
     rows: (store, table) => inTurn({ type: 'rows', table }, store),
     add: (store, addition) => inTurn({ type: 'add', ...addition }, store).then(() => undefined),
     spare: (store, table) => inTurn({ type: 'spare', table }, store).then(() => undefined),
-    skip: (count) => inTurn({ type: 'skip', count }).then(() => undefined),
+    skipIds: (count) => inTurn({ type: 'skip-ids', count }).then(() => undefined),
     pause: (ms) => inTurn({ type: 'pause', ms }).then(() => undefined),
     fail: (store, ms) => inTurn({ type: 'fail', ms }, store).then(() => undefined),
     expire: (ms) => inTurn({ type: 'expire', ms }).then(() => undefined),

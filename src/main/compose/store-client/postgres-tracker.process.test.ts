@@ -187,7 +187,7 @@ test('ids are skipped until the next restore, except those that could run out', 
   const next = async () =>
     (await app.query(`SELECT nextval('wide')::int AS wide, nextval('narrow')::int AS narrow`)).rows;
   const state = await tracked.save();
-  await tracked.skip(50_000);
+  await tracked.skipIds(50_000);
   expect(await next()).toEqual([{ wide: 50_002, narrow: 1 }]);
   await tracked.restore(state);
   expect(await next()).toEqual([{ wide: 1, narrow: 1 }]);

@@ -8,7 +8,7 @@ import type { TrackedStores } from '../sandbox/tracked-stores.ts';
 
 export type Tracked = Pick<
   TrackedStores,
-  'save' | 'restore' | 'changes' | 'pause' | 'fail' | 'expire' | 'spare' | 'skip' | 'rows' | 'add' | 'tables'
+  'save' | 'restore' | 'changes' | 'pause' | 'fail' | 'expire' | 'spare' | 'skipIds' | 'rows' | 'add' | 'tables'
 > & {
   hasLockWait(): Promise<boolean | undefined>;
 };
@@ -39,7 +39,7 @@ export async function track(
     add: (_, addition) => send({ type: 'add', ...addition }).then(() => undefined),
     expire: (ms) => send({ type: 'expire', ms }).then(() => undefined),
     spare: (_, table) => send({ type: 'spare', table }).then(() => undefined),
-    skip: (count) => send({ type: 'skip', count }).then(() => undefined),
+    skipIds: (count) => send({ type: 'skip-ids', count }).then(() => undefined),
     pause: (ms) => send({ type: 'pause', ms }).then(() => undefined),
   };
 }
