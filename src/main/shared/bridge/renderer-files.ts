@@ -82,8 +82,9 @@ export async function readRendererFile(folder: string, urlPath: string): Promise
 /** The npm package holds the guide's screenshots only once, among its sources in `docs`. */
 async function readBuilt(folder: string, name: string) {
   const built = await readFile(path.join(folder, name)).catch(nullIfMissing);
-  if (built !== null || !name.startsWith('guide/pages/')) return built;
-  return readFile(path.join(folder, '../../docs/pages', path.basename(name))).catch(nullIfMissing);
+  const screenshot = /^guide\/(pages\/[\w-]+\.\w+|[\w-]+\.png)$/.exec(name)?.[1];
+  if (built !== null || screenshot === undefined) return built;
+  return readFile(path.join(folder, '../../docs', screenshot)).catch(nullIfMissing);
 }
 
 function nullIfMissing(error: unknown): null {
