@@ -189,12 +189,12 @@ export class Journey {
     if (request === null || call.role !== 'write') return 'pass';
     if (!this.#stores.stores.some(({ name, system }) => name === call.to && system === 'redis')) return 'pass';
     if (call.isJob) return request.headStarts.get(call.to) ?? 'pass';
-    const limit = delay(HEAD_START_MS, undefined, { ref: false });
-    if (!request.headStarts.has(call.to))
-      request.headStarts.set(
-        call.to,
-        Promise.race([request.ended, limit]).then(() => 'pass'),
-      );
+    if (request.headStarts.has(call.to)) return 'pass';
+    const headStart = Promise.race([request.ended, delay(HEAD_START_MS, undefined, { ref: false })]);
+    request.headStarts.set(
+      call.to,
+      headStart.then(() => 'pass'),
+    );
     return 'pass';
   }
 

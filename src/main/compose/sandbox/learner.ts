@@ -258,7 +258,7 @@ export class Learner {
   async #findsBackground(): Promise<boolean> {
     if (this.#hasWatched) return false;
     this.#hasWatched = true;
-    return this.#recordBackground(await watchSlowLoops(this.#context.bench, this.#usualWrites));
+    return this.#addBackground(await watchSlowLoops(this.#context.bench, this.#usualWrites));
   }
 
   /** A timer that counts as a job prolongs every wait. Returns whether there is a new one. */
@@ -272,17 +272,14 @@ export class Learner {
     const timers = timersIn(early, late, [...this.#usualWrites, ...own]).filter(
       (call) => isToDatabase(call) && !gates.background.has(callKey(call)),
     );
-    for (const call of timers) gates.background.add(callKey(call));
-    return this.#recordBackground(timers);
+    return this.#addBackground(timers);
   }
 
   #addSharedTimers({ calls }: NormalOutcome): boolean {
     const { gates, late, setting } = this.#context.bench;
     const known = new Set([...gates.background, ...late.polls.keys(), ...this.#usualWrites.map(callKey)]);
     const jobs = calls.filter((call) => call.isJob && tableWrittenBy(setting, call) && !known.has(callKey(call)));
-    const timers = sharedTimersAmong(jobs, pollsOf(this.#context.bench));
-    for (const call of timers) gates.background.add(callKey(call));
-    return this.#recordBackground(timers);
+    return this.#addBackground(sharedTimersAmong(jobs, pollsOf(this.#context.bench)));
   }
 
   /** Where rows have changed, the job may also be one that an earlier write has left. */
@@ -300,8 +297,9 @@ export class Learner {
     return experiments.setting.writes.flatMap((_, write) => experiments.normalOf(write).calls.filter(isWrite));
   }
 
-  #recordBackground(found: readonly ExperimentCall[]): boolean {
+  #addBackground(found: readonly ExperimentCall[]): boolean {
     const { bench, record } = this.#context;
+    for (const call of found) bench.gates.background.add(callKey(call));
     const calls = found
       .filter(({ to }) => !bench.setting.keyStores.includes(to))
       .map(({ from, to, port, name, command }) => ({ from, to, port, name, command }));
