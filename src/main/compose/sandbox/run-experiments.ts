@@ -3,7 +3,8 @@ import { edgeOf, type ServiceEdge } from '#core/compose/resilience/edge.ts';
 import { Values } from '#core/compose/resilience/experiments/encode.ts';
 import { valueTextsOf } from '#core/compose/resilience/experiments/difference-rows.ts';
 import { renewedByFew } from '#core/compose/resilience/experiments/stamps.ts';
-import { listOf } from '#core/compose/resilience/experiments/write-results.ts';
+import { placeOf } from '#core/compose/resilience/experiments/encode.ts';
+import { distinct, listOf } from '#core/compose/resilience/experiments/write-results.ts';
 import { message, type ResilienceMessage } from '#core/compose/resilience/message.ts';
 import type { EventOf, RecordedEvent } from '#core/compose/resilience/recording/events.ts';
 import type { ExperimentCall, WriteFault } from '#core/compose/resilience/recording/experiment-events.ts';
@@ -22,7 +23,7 @@ import { findQueries } from './queries.ts';
 import { confirmRivals, type Rival } from './rival-reads.ts';
 import type { Services } from './services.ts';
 import type { TrackedStores } from './tracked-stores.ts';
-import { Writes } from './writes.ts';
+import { readNameOf, Writes } from './writes.ts';
 
 /** For the estimate, until the first check has been timed. */
 const CHECK_MS = 4_000;
@@ -78,7 +79,7 @@ export async function runExperiments(
     ignored: [...(options.ignoredDestinations ?? [])],
     background: polls.map(({ from, to, port, name, command }) => ({ from, to, port, name, command })),
     renewed: renewedByFew(site.journey.steps),
-    ...describeWrites(writes),
+    ...describeWrites(bench.writes),
   });
   for (const note of openingNotesOf(site)) record({ type: 'note', atMs: Date.now(), note });
   for (const [write, { reason }] of writes.entries())
@@ -141,17 +142,16 @@ async function watchIdle(
   return { setting, ...(await watchPolls({ gates, signal, setting }, journey.calls)) };
 }
 
-const describeWrites = (
-  writes: readonly LearnedWrite[],
-): Pick<EventOf<'sandbox'>, 'logs' | 'rewritten' | 'writes'> => ({
+const describeWrites = (writes: Writes): Pick<EventOf<'sandbox'>, 'logs' | 'rewritten' | 'writes'> => ({
   // After the first write, such rows may be those of its jobs.
-  logs: writes[0]?.appendedBefore ?? [],
-  rewritten: [...new Set(writes.flatMap(({ rewritten = [] }) => rewritten))],
-  writes: writes.map(({ label, appended, hasIdentity, isSingleUse }) => ({
+  logs: writes.learned[0]?.appendedBefore ?? [],
+  rewritten: [...new Set(writes.learned.flatMap(({ rewritten = [] }) => rewritten))],
+  writes: writes.learned.map(({ label, appended, hasIdentity, isSingleUse }, write) => ({
     request: label,
     appended,
     ...(hasIdentity && { hasIdentity }),
     ...(isSingleUse && { isSingleUse }),
+    reads: distinct(writes.readsOf(write).map(readNameOf).map(({ service, name }) => placeOf({ store: service, table: name }))),
   })),
 });
 

@@ -53,6 +53,11 @@ type Entry = {
 
 const IDS_PER_EXPERIMENT = 1_000;
 
+export const readNameOf = ({ target, label }: ProjectRequest): Omit<Read, 'response'> => ({
+  service: target.service ?? HOST,
+  name: label.replace(/ [^/]*/, ' '),
+});
+
 const holds = ({ body, headers }: HttpResponse, text: string): boolean =>
   `${body} ${headers['location']}`.includes(text);
 
@@ -311,8 +316,7 @@ export class Writes {
     const reads: Read[] = [];
     for (const request of this.readsOf(write)) {
       await this.fetch(request);
-      const name = request.label.replace(/ [^/]*/, ' ');
-      reads.push({ service: request.target.service ?? HOST, name, response: await this.fetch(request) });
+      reads.push({ ...readNameOf(request), response: await this.fetch(request) });
     }
     return reads;
   }

@@ -29,6 +29,7 @@ const cause = z.object({
   setup: z.enum(SETUPS).exactOptional(),
   read: z.string().exactOptional(),
   statement: z.string().exactOptional(),
+  shownBy: z.array(z.string()).exactOptional(),
 });
 /** By request: the tables that it changes, and the weak spots under each fault that had a verdict. */
 export const writeEntries = z.record(

@@ -1,5 +1,6 @@
 /** What an experiment needed beyond its write and its fault. A retest shows a fix only if it has had the same. Pure. */
 import type { Experiment, Setup } from '../recording/experiment-events.ts';
+import { placeOf } from './encode.ts';
 import type { Experiments } from './experiments.ts';
 import { decisiveReadsOf } from './failed-reads.ts';
 import { isRace } from './points.ts';
@@ -16,11 +17,14 @@ export function conditionsOf(experiments: Experiments, experiment: Experiment): 
   const setup = setupOf(experiments, experiment);
   const read = experiment.action?.isRead && !isRace(experiment) && experiment.action.point.command;
   const statement = experiment.action?.type === 'error' && experiment.action.point.command;
+  const { shown, differences } = experiments.judge(experiment);
+  const shownBy = experiment.action?.hasReads && [...new Set((shown ?? differences).map(placeOf))];
   return {
     requests: requestsOf(experiments, experiment),
     ...(setup && { setup }),
     ...(read && { read }),
     ...(statement && { statement }),
+    ...(shownBy && { shownBy }),
   };
 }
 

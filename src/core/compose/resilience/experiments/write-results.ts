@@ -48,7 +48,7 @@ export function writeRowsOf(experiments: Experiments, runMs: number): WriteRow[]
     experiments.all.flatMap((one) => experiments.writesIn(one).map((write) => ({ one, write }))),
     ({ one, write }) => `${write} ${experiments.faultOf(one)}`,
   );
-  return writes.map(({ request, appended }, write): WriteRow => {
+  return writes.map(({ request, appended, reads }, write): WriteRow => {
     const reason = experiments.untested.get(write);
     const normal = experiments.normalOf(write);
     const cells = faults.flatMap((fault) => {
@@ -65,6 +65,7 @@ export function writeRowsOf(experiments: Experiments, runMs: number): WriteRow[]
       changes,
       ...(raced.length > 0 && { raced: distinct(raced) }),
       ...(transient.length > 0 && { transient: distinct(transient) }),
+      ...(reads && { reads }),
       cells,
       ...(reason && { reason }),
     };

@@ -47,6 +47,8 @@ export type Conditions = {
   read?: string;
   /** The statement that the database has failed. */
   statement?: string;
+  /** The smoke test's reads that have shown it, if no store has. */
+  shownBy?: string[];
 };
 
 /** The races that a check has run, the reads that it had no room for, and the statements that it could not fail. */
@@ -89,6 +91,8 @@ export type WriteRow = {
   raced?: string[];
   /** The further tables that are compared, in which its steps normally cancel out. */
   transient?: string[];
+  /** The smoke test's reads that may show its change. */
+  reads?: string[];
   cells: WriteCell[];
   /** Why it was not tested. */
   reason?: ResilienceMessage;

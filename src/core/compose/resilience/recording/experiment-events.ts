@@ -221,6 +221,8 @@ export const sandboxFields = {
       hasIdentity: flag,
       /** It redeems a token, so that a second success is wrong even if it changes nothing more. */
       isSingleUse: flag,
+      /** The smoke test's reads that may show its change, such as `api: GET /posts/*`. */
+      reads: z.array(text).exactOptional(),
     }),
   ),
 };

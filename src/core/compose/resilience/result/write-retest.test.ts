@@ -118,3 +118,32 @@ test.each([
   const { worse, notCompared, fixed } = compareWrites(writeEntriesOf(before), { writes } as ResilienceReport);
   expect([worse.length, notCompared.length, fixed.length]).toEqual(counts);
 });
+
+/** Cuts the invalidation of a write that `reads` may show. */
+function invalidated(reads: string[], cachedLikes?: number): WriteRow[] {
+  const clear = call('DEL', { to: 'redis', connection: 1 });
+  const rows = [updated('posts', { id: 1, likes: 0 }, { likes: 1 })];
+  const showing = (likes: number) => ({ rows, shown: [updated('GET /post', { id: 1, likes: 0 }, { likes })] });
+  const usual = { rows, calls: [call('UPDATE posts'), clear] };
+  const notes = new Notes([{ request: 'POST /likes', appended: [], reads }]).learn(0, usual);
+  const plan = { write: 0, sent: [0] };
+  notes.run({ ...plan, action: at('cut-before', clear) }, usual);
+  if (cachedLikes !== undefined) {
+    notes.run({ ...plan, action: at('read-around', clear) }, showing(1));
+    const action = { ...at('cut-before', clear), hasReads: true as const, expiresMs: 100_000 };
+    for (const _ of [1, 2]) notes.run({ ...plan, action }, showing(cachedLikes));
+  }
+  notes.learn(0, usual).record({ type: 'write-tested', atMs: 0, write: 0, fault: 'cut' });
+  return writeRowsOf(notes.experiments, 0);
+}
+
+test.each([
+  ['shows the new value', invalidated(['db: GET /post'], 1), [1, 0]],
+  ['needs no cache any more', invalidated(['db: GET /post']), [1, 0]],
+  ['is no longer in the smoke test', invalidated(['db: GET /users']), [0, 1]],
+])('fixed and unconfirmed stale entries, if the read %s', (_, writes, counts) => {
+  const before = invalidated(['db: GET /post'], 0);
+  const { fixed, unconfirmed } = retestedWrites(withRetests(before, writes));
+  expect([fixed.length, unconfirmed.length]).toEqual(counts);
+  expect(compareWrites(writeEntriesOf(before), { writes } as ResilienceReport)).toMatchObject({ fixed, unconfirmed });
+});

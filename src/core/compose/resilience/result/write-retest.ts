@@ -39,11 +39,13 @@ function missingConditionOf(
 
 /** Null if the cell shows the fix. A fix that drops a table from the outcome looks like a write that always loses it. */
 function whyNotFixed(
-  { changes, raced = [], transient = [] }: WriteRow,
+  { changes, raced = [], transient = [], reads }: WriteRow,
   cell: WriteCell,
-  { kind, places, trigger }: Cause,
+  { kind, places, trigger, shownBy }: Earlier,
 ): ResilienceMessage | null {
   if (hasLostVerdict(cell)) return cell.said[0] ?? null;
+  if (reads && shownBy?.every((read) => !reads.includes(read)))
+    return message('resilience.write.unconfirmed.places', { names: shownBy.join(', ') });
   // A lock or a cache is no part of the normal outcome, nor need the table of a failed read be.
   if (['left-key', 'left-row', 'left-entry', 'fallback'].includes(trigger ?? '')) return null;
   const gone = places.filter((place) => ![...changes, ...transient, ...(kind === 'race' ? raced : [])].includes(place));
