@@ -65,6 +65,10 @@ export const tomorrow = (): string => new Date(Date.now() + DAY_MS).toISOString(
 const placesIn = (changes: RowChange[]): string[] => [...new Set(changes.map(placeOf))].toSorted();
 const appendedIn = (changes: RowChange[]): string[] => placesIn(changes.filter(({ before }) => before === null));
 
+/** A count in a key store records each event, as a row in a log does. Only its first one adds a key. */
+const isCounted = ({ key, before, after }: RowChange): boolean =>
+  key[0] === 'key' && after?.['expires'] === false && Number(after['value']) === Number(before?.['value']) + 1;
+
 const rewrittenIn = (changes: RowChange[]): string[] =>
   changes.flatMap((change) =>
     Object.entries(change.before ?? {}).flatMap(([name, from]) => {
@@ -242,7 +246,8 @@ export class Journey {
     );
     this.#gates.catalog.addChanges(changes);
     step.records = this.#gates.catalog.recordsIn(changes);
-    [step.changed, step.appended] = [placesIn(changes), appendedIn(changes)];
+    step.changed = placesIn(changes);
+    step.appended = placesIn(changes.filter((row) => row.before === null || isCounted(row)));
     [step.keptColumns, step.transitions] = [keptColumnsIn(changes), transitionsIn(changes)];
     step.rewritten = [...new Set([...(step.rewritten ?? []), ...rewrittenIn(changes)])];
     step.removed = step.changed.filter((place) => changes.every((row) => row.after === null || placeOf(row) !== place));

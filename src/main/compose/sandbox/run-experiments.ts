@@ -151,7 +151,12 @@ const describeWrites = (writes: Writes): Pick<EventOf<'sandbox'>, 'logs' | 'rewr
     appended,
     ...(hasIdentity && { hasIdentity }),
     ...(isSingleUse && { isSingleUse }),
-    reads: distinct(writes.readsOf(write).map(readNameOf).map(({ service, name }) => placeOf({ store: service, table: name }))),
+    reads: distinct(
+      writes
+        .readsOf(write)
+        .map(readNameOf)
+        .map(({ service, name }) => placeOf({ store: service, table: name })),
+    ),
   })),
 });
 

@@ -20,7 +20,7 @@ import {
 import { comparesReads, isFollowUp, isInterruption, isRace } from '#core/compose/resilience/experiments/points.ts';
 import { lagMsOf } from '#core/compose/resilience/experiments/replicas.ts';
 import { queuesJob } from '#core/compose/resilience/experiments/slow-workers.ts';
-import { checkOf, isConfirmed, repeatsCut } from '#core/compose/resilience/experiments/write-results.ts';
+import { addsCause, checkOf, isConfirmed, repeatsCut } from '#core/compose/resilience/experiments/write-results.ts';
 import { isSameCause, isSameSighting, type Cause } from '#core/compose/resilience/experiments/write-row.ts';
 import { message } from '#core/compose/resilience/message.ts';
 import type { RecordedEvent } from '#core/compose/resilience/recording/events.ts';
@@ -358,7 +358,8 @@ export class Tester {
       const msIf = (hasWaited: boolean): number =>
         patienceMs(normal, draft, judgement, { ...circumstances, hasWaited });
       const hasTimedOut = (this.#timedOut.get(traces) ?? -1) >= msIf(false);
-      const hasWaited = wait !== 'full' || hasTimedOut || (causes.length > 0 && this.#isListed(draft));
+      const isBrief = wait !== 'full' && !addsCause(experiments, draft);
+      const hasWaited = isBrief || hasTimedOut || (causes.length > 0 && this.#isListed(draft));
       lastMs = draft.isInForce && (wait !== 'none' || draft.lateMs > 0) ? msIf(hasWaited) : 0;
       const retryMs = recovered && !wasWrong ? backoffMs(normal, draft, recovered, arrivalMs) : 0;
       return Math.max(lastMs, retryMs, isRace(plan) ? this.#jobsMs(plan) : 0);

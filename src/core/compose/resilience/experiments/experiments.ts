@@ -13,7 +13,7 @@ import { judgeFollowUp } from './follow-ups.ts';
 import { queuesIn } from './handovers.ts';
 import { judgeLate, judgeRace, judgeSingle, type Judgement } from './judge.ts';
 import { judgeRetry } from './left-locks.ts';
-import { isShared } from './log-tables.ts';
+import { isShared, lacksSharedCount } from './log-tables.ts';
 import { isWrite, NormalOutcome, pointKey, type Setting } from './normal-outcome.ts';
 import { comparesReads, isRace, meetsJob } from './points.ts';
 import { judgeRenewedKey } from './renewed-keys.ts';
@@ -305,10 +305,13 @@ export class Experiments {
     const trigger = named ?? TRIGGERS.find((type) => type === experiment.action?.type);
     const kind = trigger === 'delay' || trigger === 'lag' ? 'race' : wrong;
     const normal = this.normalOf(experiment.write);
-    const nameOf = (one: Difference): string => (normal.isInQueue(one) ? one.store : placeOf(one));
+    const isCount = (one: Difference): boolean => kind !== 'race' && lacksSharedCount(normal, one);
+    const nameOf = (one: Difference): string => (normal.isInQueue(one) && !isCount(one) ? one.store : placeOf(one));
+    const isLogged = (one: Difference): boolean =>
+      isCount(one) || (one.op === 'insert' && isShared(this.setting, nameOf(one)));
     const compared = new Set(normal.effect.map(placeOf));
     const { shared = [], own = [] } = Object.groupBy(differences, (one) =>
-      one.op === 'insert' && compared.size > 1 && isShared(this.setting, nameOf(one)) ? 'shared' : 'own',
+      compared.size > 1 && isLogged(one) ? 'shared' : 'own',
     );
     const placesIn = (some: Difference[]): string[] => [...new Set(some.map(nameOf))].toSorted();
     const isInJob = kind !== 'race' && meetsJob(normal, experiment);

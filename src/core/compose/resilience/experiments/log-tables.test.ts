@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import type { RowChange } from '#protocol/store-changes.ts';
 import { at, call, inserted, Notes, updated } from './experiments.testing.ts';
+import { addsCause } from './write-results.ts';
 
 const wallet = (id: number, by: number) => updated('wallets', { id, balance: 100 }, { balance: 100 + by });
 const entry = (result: string | number, id = 900) => inserted('entries', { id, status: result });
@@ -30,4 +31,36 @@ test.each([
   notes.learn(0, { rows: [...MOVED, entry(200)], calls });
   const again = notes.run({ write: 0, sent: [0, 0] }, { rows: [...MOVED, entry(200), entry(200, 901)], calls });
   expect(notes.experiments.judge(again).kind).toBe(kind);
+});
+
+const count = (from: number, by = 1) => updated('redis.stats', { key: 'stats', value: from }, { value: from + by });
+const order = inserted('orders', { id: 900 });
+const [RAISE, ORDER] = [call('HINCRBY', { to: 'redis' }), call('INSERT orders')];
+const counting = (writers: number, counted: RowChange) =>
+  new Notes(
+    ['a', 'b', 'c'].map((path, index) => ({
+      request: `POST /${path}`,
+      appended: index < writers ? ['redis: stats'] : [],
+    })),
+  ).learn(0, { rows: [order, counted], calls: [ORDER, RAISE] });
+const uncounted = { write: 0, sent: [0], action: at('cut-before', RAISE) };
+
+test.each([
+  ['three writes raise by one', 3, count(4), true],
+  ['two writes raise by one', 2, count(4), undefined],
+  ['this write raises by an amount', 3, count(4, 25), undefined],
+])('whether a lost count is shared, if %s', (_, writers, counted, isShared) => {
+  const notes = counting(writers, counted);
+  const cut = notes.run(uncounted, { rows: [order], calls: [ORDER, { ...RAISE, isUnserved: true }] });
+  expect(notes.experiments.causesOf(cut)).toEqual([{ kind: 'lost-work', places: ['redis: stats'], isShared }]);
+});
+
+test.each([
+  ['the same count', [order], false],
+  ['its order too', [], true],
+])('whether a repeat needs a full wait, if it lacks %s', (_, rows, needsWait) => {
+  const notes = counting(3, count(4));
+  const first = notes.run(uncounted, { rows: [order] });
+  const repeat = { ...first, changes: notes.values.encode(rows) };
+  expect(addsCause(notes.experiments, repeat)).toBe(needsWait);
 });

@@ -13,6 +13,18 @@ const SHARED_BY_MIN = 3;
 export const isShared = ({ writes, logs = [] }: Setting, place: string): boolean =>
   logs.includes(place) || writes.filter(({ appended }) => appended.includes(place)).length >= SHARED_BY_MIN;
 
+/** Whether a count is missing that many writes raise by one in a key store, such as a statistic. */
+export function lacksSharedCount({ setting, effect }: NormalOutcome, one: Difference): boolean {
+  const rows = effect.filter((row) => placeOf(row) === placeOf(one));
+  return (
+    one.type === 'missing' &&
+    setting.keyStores.includes(one.store) &&
+    isShared(setting, placeOf(one)) &&
+    rows.length > 0 &&
+    rows.every(({ cells }) => cells['value']?.isNext)
+  );
+}
+
 /** The tables in which a new row has the response's status, where it usually has that of a success. They log the requests. */
 export const requestLogsIn = (changes: readonly Change[], usual: readonly Change[]): string[] =>
   changes

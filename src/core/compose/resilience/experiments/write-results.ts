@@ -98,6 +98,13 @@ export function isConfirmed(experiments: Experiments, experiment: Recorded): boo
   );
 }
 
+/** Whether a repeat shows damage that the wrong outcomes before it lacked. Their longer wait may have seen it repaired. */
+export function addsCause(experiments: Experiments, repeat: Experiment): boolean {
+  const earlier = experiments.like(repeat).flatMap((one) => experiments.causesOf(one));
+  const isNew = (cause: Cause): boolean => !earlier.some((one) => isSameCause(cause, one, true));
+  return earlier.length > 0 && experiments.causesOf(repeat).some(isNew);
+}
+
 export const isServerError = (response?: Experiment['responses'][number]): boolean => (response?.status ?? 0) >= 500;
 export const serverErrorsIn = ({ responses }: Experiment): string[] =>
   responses.filter(isServerError).map(({ status }) => String(status));

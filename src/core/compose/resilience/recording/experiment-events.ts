@@ -215,7 +215,7 @@ export const sandboxFields = {
   writes: z.array(
     z.object({
       request: text,
-      /** The tables to which it added rows when it was learned. */
+      /** The tables to which it added rows when it was learned, and the counts that it raised in a key store. */
       appended: z.array(text),
       /** It has a signature, a delivery id or an idempotency key, so that sending it again must change nothing. */
       hasIdentity: flag,
