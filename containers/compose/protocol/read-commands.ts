@@ -11,6 +11,7 @@ const READS: Partial<Record<TapProtocol, RegExp>> = {
   mongodb: /^(?:find|aggregate|count|distinct|getMore|list\w+)\b/,
   memcached: /^(?:gets?|mg)$/,
   kafka: /^(?:Fetch|ListOffsets|OffsetFetch)\b/,
+  nats: /^PUB \$JS\.API\.CONSUMER\.MSG\.NEXT\b/,
 };
 
 export const isReadCommand = (protocol: TapProtocol, command: string | null | undefined): boolean =>

@@ -157,6 +157,14 @@ test.each([
   expect(queries(text)).toMatchObject([{ role }]);
 });
 
+test.each([
+  ['$JS.API.CONSUMER.MSG.NEXT.orders.billing', 'read'],
+  ['$JS.ACK.orders.billing', 'write'],
+])('in NATS, a message to %s is a %s', (subject, role) => {
+  const segments = ['CONNECT {}\r\nPING\r\n', 'PONG\r\n', `PUB ${subject} _INBOX.a 2\r\n{}\r\n`];
+  expect(positionsIn(segments).at(-1)).toMatchObject({ role });
+});
+
 test('each transaction that writes has a COMMIT of its own, and the others end with a read', () => {
   const commits = ['DELETE FROM a', 'DELETE FROM b', 'SELECT 1'].map((text) => queries('BEGIN', text, 'COMMIT')[2]);
   expect(commits.map((commit) => commit?.role)).toEqual(['write', 'write', 'read']);
