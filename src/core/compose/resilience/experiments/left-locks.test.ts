@@ -117,3 +117,26 @@ test('a state that the request sets after the fault is no lock', () => {
   };
   expect([isSuspect('booking'), isSuspect('failed', move)]).toEqual([true, false]);
 });
+
+const message = (push: string, id = 1) => inserted('messages', { id, push });
+const [SAVE, ENQUEUE] = [call('INSERT messages'), redis('LPUSH')];
+const SEND = call('UPDATE messages', { from: 'worker', isJob: true });
+
+test.each([
+  ['takes a second request for a duplicate, and queues no job for it', [], 'pending', true, 'lost-work'],
+  ['takes it for a duplicate, and queues the job', [], 'sent', true, null],
+  ['stores a second request too', [message('sent', 2)], 'pending', false, null],
+])('a write leaves its row pending, and %s', (_, second, push, isRetried, kind) => {
+  const notes = new Notes([{ request: 'POST /messages', appended: [] }]);
+  notes.learn(0, { rows: [message('sent')], calls: [SAVE, ENQUEUE, SEND] });
+  const inTurn = notes.run({ write: 0, sent: [0, 0] }, { rows: [message('sent'), ...second] });
+  const [action, calls] = [at('cut-before', ENQUEUE), [SAVE, { ...ENQUEUE, isUnserved: true as const }]];
+  const cut = notes.run({ write: 0, sent: [0], action }, { rows: [message('pending')], calls, statuses: [500] });
+  const retry = notes.run(
+    { write: 0, sent: [0, 0], action: { ...action, isRetried: true } },
+    { rows: [message(push), ...second], calls: [...calls, SAVE], statuses: [500, 200] },
+  );
+  const { experiments } = notes;
+  expect([cut, retry].map((one) => experiments.judge(one).kind)).toEqual([null, kind]);
+  expect(mayLockOut(experiments.normalOf(0), inTurn, cut)).toBe(isRetried);
+});
