@@ -6,8 +6,9 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { isStateName } from '#protocol/row-state.ts';
 import type { RowChange } from '#protocol/store-changes.ts';
 import { columnOf } from '#core/compose/resilience/experiments/differences.ts';
-import { isEnum, placeOf, WORD } from '#core/compose/resilience/experiments/encode.ts';
+import { isEnum, placeOf, placeUsedBy, WORD } from '#core/compose/resilience/experiments/encode.ts';
 import type { TimedCall } from '#core/compose/resilience/experiments/late-jobs.ts';
+import { callKey } from '#core/compose/resilience/experiments/normal-outcome.ts';
 import { renewedIn } from '#core/compose/resilience/experiments/stamps.ts';
 import type { HttpResponse } from '#core/compose/resilience/recording/response-classifier.ts';
 import { kindOf, type Captured, type StoredRecords } from '#core/compose/workload/learned-requests.ts';
@@ -27,6 +28,9 @@ export type Step = {
   changed: string[];
   /** The tables from which it has only removed rows. */
   removed?: string[];
+  /** The keys of its own write calls, and the tables to which jobs have written meanwhile. */
+  ownCalls?: string[];
+  jobTables?: string[];
   /** Set if only jobs have written meanwhile. */
   isIdle?: boolean;
   records?: StoredRecords;
@@ -237,6 +241,7 @@ export class Journey {
   }
 
   async #finish(step: Step, response: Promise<unknown>): Promise<void> {
+    const earlierCalls = this.calls.length;
     await Promise.race([response, delay(RESPONSE_MS, undefined, { ref: false })]);
     const deadlineMs = Date.now() + SETTLE_MS;
     do await delay(POLL_MS);
@@ -252,6 +257,9 @@ export class Journey {
     step.rewritten = [...new Set([...(step.rewritten ?? []), ...rewrittenIn(changes)])];
     step.removed = step.changed.filter((place) => changes.every((row) => row.after === null || placeOf(row) !== place));
     step.renewed = renewedIn(changes, tomorrow());
+    const calls = this.calls.slice(earlierCalls).map(({ call }) => call);
+    step.ownCalls = [...new Set(calls.filter(({ isJob }) => !isJob).map(callKey))].toSorted();
+    step.jobTables = [...new Set(calls.filter(({ isJob }) => isJob).map(placeUsedBy))];
     step.isIdle = this.#writtenMs < (step.sentMs ?? 0);
     this.#state = await this.#stores.save();
     step.stateAfter = this.#state;

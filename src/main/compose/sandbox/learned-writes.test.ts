@@ -26,6 +26,19 @@ test('equal writes have one row, unless one creates what the other edits', () =>
   ]);
 });
 
+test.each([
+  ['the job of the first had not begun', [], 'INSERT orders', 1],
+  ['their jobs write to different tables', ['refunds'], 'INSERT orders', 2],
+  ['their own calls differ', [], 'UPDATE orders', 2],
+])('the rows of two steps of one route, if %s', (_, jobTables, call, rows) => {
+  const order = (tables: string[], ownCall: string): Step => ({
+    ...step('POST /orders', ['orders', ...tables], ['orders', ...tables]),
+    ownCalls: [ownCall],
+    jobTables: tables,
+  });
+  expect(rowsOf([order(jobTables, call), order(['invoices'], 'INSERT orders')])).toHaveLength(rows);
+});
+
 test('a word that the label masks tells two writes apart, and an id does not', () => {
   const rowsAt = (...paths: string[]) => rowsOf(paths.map((path) => step(`POST ${path}`, ['accounts'])));
   expect(rowsAt('/accounts/deposit', '/accounts/withdraw')).toEqual([

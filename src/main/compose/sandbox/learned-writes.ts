@@ -119,19 +119,28 @@ const addressIn = (captured: Captured | null): string | null => captured && addr
 const wordsOf = ({ captured }: Step): string =>
   String(captured && pathOf(captured).match(/(?<=\/)[A-Z]?[a-z][a-zA-Z_-]*(?=\/|$)/g));
 
+/** Whether two steps have made the same calls, and the jobs of `step` have got no further. How far they get before the next step is chance. */
+const isBehind = (step: Step, other: Step): boolean =>
+  String(step.ownCalls) === String(other.ownCalls) &&
+  step.changed.every((place) => !step.jobTables?.includes(place) || other.jobTables?.includes(place));
+
 /**
  * One form may create a page and edit it. The two differ in whether they add a row to its table, or remove one. One route may pay an order
  * and cancel it, which differ in their transitions.
  */
-const standsFor = (first: Step, other: Step): boolean =>
-  wordsOf(first) === wordsOf(other) &&
-  (other.transitions ?? []).every((one) => first.transitions?.includes(one)) &&
-  other.changed.every(
-    (place) =>
-      first.changed.includes(place) &&
-      first.appended.includes(place) === other.appended.includes(place) &&
-      first.removed?.includes(place) === other.removed?.includes(place),
+function standsFor(first: Step, other: Step): boolean {
+  const isSameCode = isBehind(first, other) || isBehind(other, first);
+  const byJobs = isSameCode ? [first, other].flatMap(({ jobTables = [] }) => jobTables) : [];
+  const isSame = (place: string): boolean =>
+    first.changed.includes(place) &&
+    first.appended.includes(place) === other.appended.includes(place) &&
+    first.removed?.includes(place) === other.removed?.includes(place);
+  return (
+    wordsOf(first) === wordsOf(other) &&
+    (other.transitions ?? []).every((one) => first.transitions?.includes(one)) &&
+    other.changed.every((place) => byJobs.includes(place) || isSame(place))
   );
+}
 
 /** `shown` is null for a step that an earlier one with the same label stands for. */
 function labelled(steps: readonly Step[]): { step: Step; label: string; shown: string | null }[] {
