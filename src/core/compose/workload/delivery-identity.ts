@@ -23,15 +23,16 @@ export const isIdentityHeader = (name: string): boolean => IDENTITY_HEADER.test(
 const isSupplied = (id: string, { startUs }: Captured, earlier: readonly Captured[]): boolean =>
   earlier.some((other) => other.startUs < startUs && other.response.body?.includes(id));
 
+const isNew = (id: string, request: Captured, earlier: readonly Captured[]): boolean =>
+  !isSupplied(id, request, earlier) &&
+  earlier.every(({ startUs, body }) => startUs >= request.startUs || !body.includes(id));
+
 /** A webhook may be known by its payment or its message. A request with a URL rather registers a webhook. */
-function namesNewRecord(request: Captured, earlier: readonly Captured[]): boolean {
+function newRecordsIn(request: Captured, earlier: readonly Captured[]): string[] {
   const fields = fieldsIn(request);
-  const isNew = (id: string): boolean =>
-    !isSupplied(id, request, earlier) &&
-    earlier.every(({ startUs, body }) => startUs >= request.startUs || !body.includes(id));
-  return (
-    fields.every(({ value }) => !/^https?(?::|%3A)/i.test(value)) &&
-    fields.some(({ name, value }) => isKeyName(name) && TYPED_ID.test(value) && isNew(value))
+  if (fields.some(({ value }) => /^https?(?::|%3A)/i.test(value))) return [];
+  return fields.flatMap(({ name, value }) =>
+    isKeyName(name) && TYPED_ID.test(value) && isNew(value, request, earlier) ? value : [],
   );
 }
 
@@ -42,23 +43,26 @@ function namesOwnRecord(name: string, target: string): boolean {
 }
 
 /** An id counts unless one of the `earlier` responses supplied it. */
-export function hasOwnIdentity(request: Captured, earlier: readonly Captured[]): boolean {
-  const { headers, body, target } = request;
-  if (headers.some(([name]) => isIdentityHeader(name))) return true;
+function namingIdsIn(request: Captured, earlier: readonly Captured[]): string[] {
+  const { body, target } = request;
   const fields = Object(parseJson(body)) as Record<string, unknown>;
-  // GraphQL and other RPC interfaces nest their arguments.
-  if (IDEMPOTENCY_ENTRY.test(body)) return true;
   const isWebhook = /hook/i.test(target);
-  const isOwn = (id: unknown): boolean =>
-    typeof id === 'string' && (isWebhook ? TYPED_ID : GENERATED_ID).test(id) && !isSupplied(id, request, earlier);
-  if (RECEIVER_PATH.test(target) && namesNewRecord(request, earlier)) return true;
-  return Object.entries(fields).some(([name, value]) => {
-    if (name === 'id') return fields['method'] === undefined && isOwn(value);
-    if (namesOwnRecord(name, target)) return isOwn(value);
+  const isNaming = (name: string): boolean => {
+    if (name === 'id') return fields['method'] === undefined;
     // In a user's request, an event is more likely a concert.
-    return DELIVERY_FIELD.test(name) && (isWebhook || !isAuthenticated(request)) && isOwn(value);
-  });
+    return namesOwnRecord(name, target) || (DELIVERY_FIELD.test(name) && (isWebhook || !isAuthenticated(request)));
+  };
+  const isOwn = (id: unknown): id is string =>
+    typeof id === 'string' && (isWebhook ? TYPED_ID : GENERATED_ID).test(id) && !isSupplied(id, request, earlier);
+  const own = Object.entries(fields).flatMap(([name, value]) => (isNaming(name) && isOwn(value) ? value : []));
+  return own.length === 0 && RECEIVER_PATH.test(target) ? newRecordsIn(request, earlier) : own;
 }
+
+/** GraphQL and other RPC interfaces nest their arguments, so an idempotency key may be anywhere in the body. */
+export const hasOwnIdentity = (request: Captured, earlier: readonly Captured[]): boolean =>
+  request.headers.some(([name]) => isIdentityHeader(name)) ||
+  IDEMPOTENCY_ENTRY.test(request.body) ||
+  namingIdsIn(request, earlier).length > 0;
 
 const UNIX_TIME = /\b[12]\d{9}(?:\d{3})?\b/;
 
@@ -95,8 +99,26 @@ export const ownIdsOf = (request: Captured, earlier: readonly Captured[]): BodyF
   );
 
 /** A long id keeps its format, as a UUID must. */
+const otherIdOf = (id: string, digits: string): string =>
+  (GENERATED_ID.test(id) ? id.slice(0, -digits.length) : id) + digits;
+
+/**
+ * By each id with which this request names itself, that of another client's request. The application would take the same one for a
+ * repeat. Empty if a signature forbids any change.
+ */
+export function renamedIdsOf(request: Captured, earlier: readonly Captured[], digits: string): [string, string][] {
+  if (!request.sign && request.headers.some(([name]) => isSignatureHeader(name))) return [];
+  return [
+    ...request.headers.flatMap(([name, value]) => (isIdHeader(name) ? value : [])),
+    ...fieldsIn(request).flatMap(({ name, value }) => (IDEMPOTENCY_FIELD.test(name) ? value : [])),
+    ...namingIdsIn(request, earlier),
+  ]
+    .filter((id) => (TYPED_ID.test(id) || CHOSEN_ID.test(id)) && isNew(id, request, earlier))
+    .map((id) => [id, otherIdOf(id, digits)]);
+}
+
 export function withOtherIdentity(request: Captured, fields: readonly BodyField[], digits: string): Captured {
-  const renew = (id: string): string => (GENERATED_ID.test(id) ? id.slice(0, -digits.length) : id) + digits;
+  const renew = (id: string): string => otherIdOf(id, digits);
   return {
     ...request,
     headers: request.headers.map(([name, value]) => [name, isIdHeader(name) ? renew(value) : value]),

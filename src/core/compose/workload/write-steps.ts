@@ -135,12 +135,14 @@ function mapTexts(
 export class ChainCopy {
   readonly #steps: readonly MarkedStep[];
   readonly #mark: string;
+  /** By an id that the smoke test has chosen, this copy's. */
+  readonly #renamed: ReadonlyMap<string, string>;
   readonly #cookies = new Map<string, string>();
   readonly #responses = new Map<Noted, HttpResponse>();
   readonly #values = new Map<Noted, ResponseValue[]>();
 
-  constructor(steps: readonly MarkedStep[], mark: string) {
-    [this.#steps, this.#mark] = [steps, mark];
+  constructor(steps: readonly MarkedStep[], mark: string, renamed: ReadonlyMap<string, string> = new Map()) {
+    [this.#steps, this.#mark, this.#renamed] = [steps, mark, renamed];
   }
 
   /** Returns false if the response lacks a value that a later step needs. */
@@ -177,8 +179,13 @@ export class ChainCopy {
 
   request({ spec, carried, noted, isForeign }: MarkedStep): RequestSpec {
     const marked = noted.kind === 'write' ? withMark(spec, this.#mark) : spec;
+    const rename = (text: string): string =>
+      this.#renamed.size === 0 ? text : text.replaceAll(/[\w@.:-]+/g, (word) => this.#renamed.get(word) ?? word);
     const request = mapTexts(marked, (text, convert) =>
-      carried.reduce((all, one) => all.replaceAll(one.placeholder, () => convert(this.#valueOf(one) ?? '')), text),
+      carried.reduce(
+        (all, one) => all.replaceAll(one.placeholder, () => convert(this.#valueOf(one) ?? '')),
+        rename(text),
+      ),
     );
     return isForeign ? request : withCookies(request, [...this.#cookies]);
   }

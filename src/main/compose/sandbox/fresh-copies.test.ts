@@ -89,3 +89,15 @@ test('fresh texts are tried before the steps, which start from their own state',
     [0, 1],
   ]);
 });
+
+test.each([
+  ['the id of a webhook', '/webhooks/mail', 'id', true],
+  ['an idempotency key', '/orders', 'idempotencyKey', true],
+  ['the id of a product', '/orders', 'productId', false],
+])('whether another client changes %s', async (_, path, name, isRenamed) => {
+  const { template } = lastOf(['/carts', {}, 7], [path, { [name]: 'ab12', cartId: 7, note: 'ab123' }, 3]);
+  const [copy] = ownCartsOf(template.history, template, () => false);
+  const prepared = await copy?.prepare('zqmark', async () => ({ status: 201, headers: {}, body: '{"id":9}' }));
+  const id = isRenamed ? expect.stringMatching(/^ab12\d{8}$/) : 'ab12';
+  expect(JSON.parse(atob(prepared?.request.spec.body ?? ''))).toEqual({ [name]: id, cartId: 9, note: 'ab123' });
+});

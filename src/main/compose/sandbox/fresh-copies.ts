@@ -6,7 +6,7 @@ import { randomInt } from 'node:crypto';
 import type { HttpResponse } from '#core/compose/resilience/recording/response-classifier.ts';
 import { isFreeText, markableOf, type BodyField } from '#core/compose/workload/body-fields.ts';
 import { templateOf } from '#core/compose/workload/carried-values.ts';
-import { ownIdsOf, withOtherIdentity } from '#core/compose/workload/delivery-identity.ts';
+import { ownIdsOf, renamedIdsOf, withOtherIdentity } from '#core/compose/workload/delivery-identity.ts';
 import { fieldsIn, isAuthenticated, type Noted } from '#core/compose/workload/learned-requests.ts';
 import { ChainCopy, chainOf, chainsOf, markStep, plainStep, type Step } from '#core/compose/workload/write-steps.ts';
 import { ProjectRequest } from '../resilience/project-request.ts';
@@ -43,6 +43,13 @@ export const randomDigits = (): string => String(randomInt(1e7, 1e8));
 export const textsOf = ({ noted, captured }: Step): BodyField[] =>
   noted.kind === 'write' ? markableOf(fieldsIn(captured)).filter(({ value }) => value !== '') : [];
 
+/** In a write that adds no row, an id more likely names a record of the seed data. */
+function renamedIn(history: History, steps: readonly Step[]): Map<string, string> {
+  const [exchanges, digits] = [[...history.keys()].map(({ captured }) => captured), randomDigits()];
+  const adding = steps.filter(({ noted }) => history.get(noted)?.appended.length);
+  return new Map(adding.flatMap(({ noted }) => renamedIdsOf(noted.captured, exchanges, digits)));
+}
+
 /** `steps` ends with the write. */
 export function freshCopyOf(history: History, steps: readonly Step[], fieldsOf: typeof textsOf = () => []): FreshCopy {
   const marked = steps.map((step, index) => markStep(step, fieldsOf(step), steps.length - 1 - index, AS_SENT));
@@ -54,7 +61,7 @@ export function freshCopyOf(history: History, steps: readonly Step[], fieldsOf: 
       earlier.some(({ noted }) => noted.kind === 'write') &&
       steps.every(({ noted }) => isAuthenticated(noted.captured)),
     async prepare(mark, fetch) {
-      const copy = new ChainCopy(marked, mark);
+      const copy = new ChainCopy(marked, mark, renamedIn(history, steps));
       const requestOf = (step: (typeof marked)[number]): ProjectRequest =>
         new ProjectRequest(copy.request(step), { service: step.captured.node, port: step.captured.port }, []);
       for (const step of earlier) {
