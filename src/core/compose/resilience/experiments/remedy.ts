@@ -1,11 +1,11 @@
 /** Chooses the advice for a wrong outcome. Pure. */
-import type { Experiment } from '../recording/experiment-events.ts';
+import type { Experiment, ExperimentCall } from '../recording/experiment-events.ts';
 import { isOtherState } from './differences.ts';
 import { placeOf, placeUsedBy, sharedRowsOf, tableOf } from './encode.ts';
 import type { Experiments } from './experiments.ts';
 import { goesOnWithoutRead } from './failed-reads.ts';
 import { isSurplus, unservedIn } from './judge.ts';
-import { lastingCallIn } from './lasting-calls.ts';
+import { keyedCallsIn, lastingCallIn } from './lasting-calls.ts';
 import { callKey, isWrite, type NormalOutcome } from './normal-outcome.ts';
 import { endsTransaction, hasJobs, isFaulted, isRace, matters, unitsOf } from './points.ts';
 import type { Cause, WriteWeakness } from './write-row.ts';
@@ -70,6 +70,9 @@ function leavesClaim(normal: NormalOutcome, experiment: Experiment, differences:
   );
 }
 
+const repeatsOnlyKeyedCalls = (normal: NormalOutcome, cut: Experiment, differences: Sighting['differences']): boolean =>
+  differences.every((one) => keyedCallsIn(normal, cut).some(({ to, command }) => placeOf(one) === `${to}: ${command}`));
+
 function raceRemedyOf(experiments: Experiments, experiment: Experiment, { requests, differences }: Sighting): string {
   const { write, sent, action } = experiment;
   const normal = experiments.normalOf(write);
@@ -112,6 +115,9 @@ export function remedyOf(experiments: Experiments, experiment: Experiment, sight
     return kind === 'repeated-write' ? 'rerun' : 'rollback';
   if (kind === 'repeated-write' && isInJob) return 'step';
   if (goesOnWithoutRead(normal, experiment) && !(isInJob && differences.some(isOtherState))) return 'fallback';
+  // The write has recognized its second delivery, and only the other service has not.
+  if (kind === 'repeated-write' && action && repeatsOnlyKeyedCalls(normal, experiment, differences))
+    return 'renewed-key';
   if (kind === 'repeated-write') return !action || (sent.length > 1 && !isRace(experiment)) ? 'delivery' : 'retry';
   const isInMemoryOf = (service?: string): boolean =>
     normal.calls.some(({ from, isJob }) => !isJob && from === service) && !storesJob(experiments, write, service);
@@ -132,6 +138,14 @@ export function remedyOf(experiments: Experiments, experiment: Experiment, sight
   const skipped = unserved.filter(({ isJob }) => !isJob);
   if (hasJobs(normal) && skipped.length > 0 && skipped.every(({ to }) => normal.isQueue(to))) return 'outbox';
   if (differences.some(isOtherState) && kind === 'partial-write') return 'amount';
+  const isToDatabase = ({ to }: ExperimentCall): boolean =>
+    normal.setting.stores.includes(to) && !normal.setting.keyStores.includes(to);
+  const [first, second] = experiment.responses.map(({ isAcknowledged }) => isAcknowledged);
+  if (!first && second && skipped.some(isToDatabase)) return 'delivery';
+  // A file to which no row refers does no harm, so the request only has to fail.
+  const upload = skipped.find(({ isHttp, command }) => isHttp && command?.startsWith('PUT '));
+  const later = upload ? normal.calls.slice(normal.calls.indexOf(upload)) : [];
+  if (first && later.some((call) => isWrite(call) && !call.isJob && isToDatabase(call))) return 'error';
   const writers = normal.calls.filter(
     (call) => isWrite(call) && !call.isJob && normal.effect.some(({ table }) => table === tableOf(call)),
   );

@@ -156,3 +156,24 @@ test('a step in Redis is not told to join the transaction of a database', () => 
     'resilience.write.fix.outbox',
   );
 });
+
+const [UPLOAD, MARK] = [
+  call('PUT /files/*', { to: 'files', write: 'idempotent', isHttp: true }),
+  call('INSERT events'),
+];
+const [ORDER, event] = [call('INSERT orders'), inserted('events', { id: 1 })];
+
+test.each([
+  ['ignores a failed upload before its row', [UPLOAD, ORDER], [order], [ORDER], [200], 'error'],
+  ['ignores a failed upload after its row', [ORDER, UPLOAD], [order], [ORDER], [200], 'outbox'],
+  ['has marked its delivery before a failed upload', [MARK, UPLOAD, ORDER], [event], [MARK], [500, 200], 'delivery'],
+])('the advice for a request that %s', (_, usual, rows, calls, statuses, remedy) => {
+  const normal = { rows: [...new Set([...rows, order])], calls: usual };
+  const notes = new Notes([{ request: 'POST /orders', appended: [], hasIdentity: true }]).learn(0, normal);
+  const plan = { write: 0, sent: statuses.map(() => 0), action: at('cut-before', UPLOAD) };
+  for (const _ of [1, 2]) notes.run(plan, { rows, calls, statuses });
+  notes.run({ write: 0, sent: [0] }, normal);
+  expect(writeRowsOf(notes.experiments, 0)[0]?.cells[0]?.weaknesses[0]?.remedy.text).toBe(
+    `resilience.write.fix.${remedy}`,
+  );
+});
