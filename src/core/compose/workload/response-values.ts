@@ -25,6 +25,14 @@ export const cookiesOf = ({ headers }: HttpResponse): [name: string, value: stri
 export const credentialsIn = (headers: HttpResponse['headers']): string[] =>
   Object.entries(headers).flatMap(([name, value]) => (/^set-cookie$|token|session/.test(name) ? String(value) : []));
 
+/** Those, and the ones in its body. A plain `token` there may as well be that of an invitation. */
+export const sessionSecretsIn = (response: HttpResponse): string[] => [
+  ...credentialsIn(response.headers),
+  ...valuesIn(response).flatMap(({ path, value }) =>
+    /^(?:session|access|refresh)_?token$/i.test(path.at(-1) ?? '') ? value : [],
+  ),
+];
+
 /** A list with several entries is left out: in another response, the same position may hold one of the user's records. */
 function jsonValues(value: unknown, path: string[]): ResponseValue[] {
   if (typeof value === 'number') return [{ path, value: String(value) }];

@@ -12,7 +12,6 @@ import type {
   ExperimentCall,
   ExperimentPlan,
 } from '#core/compose/resilience/recording/experiment-events.ts';
-import { credentialsIn } from '#core/compose/workload/response-values.ts';
 import { pollsOf } from './background.ts';
 import {
   BUSY_MS,
@@ -83,7 +82,7 @@ class Trial {
   readonly #plan: ExperimentPlan;
   readonly #timing: Timing;
   readonly #before: Before;
-  /** The cookies and tokens in the responses' headers. */
+  /** The cookies and tokens that the responses have handed out. */
   readonly #issued: string[] = [];
   readonly #startMs = Date.now();
   readonly #respondedMs: number[] = [];
@@ -180,9 +179,9 @@ class Trial {
     const isRetry = this.#plan.action?.isRetried === true && this.#respondedMs.length > 0;
     const send = () => this.#bench.writes.send(write, { isRetry }).finally(() => (this.#inFlight -= 1));
     const mayBeOvertaken = this.#plan.action?.type === 'delay';
-    const { response, headers } = await (mayBeOvertaken ? send() : withHeadStart(this.#bench, write, send));
+    const { response, issued } = await (mayBeOvertaken ? send() : withHeadStart(this.#bench, write, send));
     this.#respondedMs.push(Date.now());
-    this.#issued.push(...credentialsIn(headers));
+    this.#issued.push(...issued);
     this.#hasFailed ||= !response.isAcknowledged;
     return response;
   }

@@ -15,6 +15,7 @@ import { flashMessageOf, pageMessageOf } from '#core/compose/workload/flash-mess
 import type { Captured } from '#core/compose/workload/learned-requests.ts';
 import { followRedirects, pageOf } from '#core/compose/workload/redirect-page.ts';
 import { replacedMessageOf } from '#core/compose/workload/replaced-message.ts';
+import { sessionSecretsIn } from '#core/compose/workload/response-values.ts';
 import { ProjectRequest } from '../resilience/project-request.ts';
 import type { ResilienceOptions } from '../resilience/run-resilience.ts';
 import type { FreshCopy, Prepared, Renew } from './fresh-copies.ts';
@@ -215,7 +216,7 @@ export class Writes {
   async send(
     write: number,
     { request, isRetry = false }: { request?: ProjectRequest; isRetry?: boolean } = {},
-  ): Promise<{ response: Experiment['responses'][number]; headers: HttpResponse['headers'] }> {
+  ): Promise<{ response: Experiment['responses'][number]; issued: string[] }> {
     const isFirst = write === this.#start && this.#sent.every((one) => one.write !== write);
     const { parent = write, successes = [], alsoNormal = [] } = this.#entries[write] ?? {};
     const second = request || isFirst ? undefined : this.#entries[this.#start]?.renew;
@@ -227,7 +228,7 @@ export class Writes {
     this.#responses.set(write, pending);
     const response = await pending;
     this.failing.add(parent);
-    if (!response) return { response: { status: null, isAcknowledged: false }, headers: {} };
+    if (!response) return { response: { status: null, isAcknowledged: false }, issued: [] };
     const [original = response] = successes;
     const hasText = (this.#options.expected ?? []).every((text) => !holds(original, text) || holds(response, text));
     const result = compareResponse(response, [...successes, ...alsoNormal]);
@@ -236,8 +237,8 @@ export class Writes {
     if (hasText && result !== 'failed' && successes.length < SUCCESSES_MAX) successes.push(response);
     if (isAcknowledged) this.failing.delete(parent);
     if (isAcknowledged) Object.assign(exchange, { request: await chosen, response });
-    const { status, headers } = response;
-    return { response: { status, isAcknowledged, ...(result === 'unusual' && { isUnusual: true }) }, headers };
+    const [{ status }, issued] = [response, sessionSecretsIn(response)];
+    return { response: { status, isAcknowledged, ...(result === 'unusual' && { isUnusual: true }) }, issued };
   }
 
   /** From now on, a response like the last one is a success. False if it is an error by itself, or already is one. */

@@ -67,6 +67,18 @@ test.each([
   expect(kindUnderCut(normal, { rows: [inserted('visitors', { id: 1, token: secret() })] })).not.toBe(null);
 });
 
+test.each([
+  ['a sign-up that fails', inserted('users', { id: 1 }), 500, null],
+  ['a sign-up that succeeds', inserted('users', { id: 1 }), 200, 'lost-work'],
+  ['a failure that uses up a link', updated('links', { id: 1, used: false }, { used: true }), 500, 'partial-write'],
+])('%s lacks only its session', (_, row, status, kind) => {
+  const normal = (token = `a-secret-of-some-length-${(ticks += 1)}`): Seen => ({
+    rows: [row, inserted('sessions', { id: 2, token })],
+    issued: [token],
+  });
+  expect(kindUnderCut(normal, { rows: [row], statuses: [status] })).toBe(kind);
+});
+
 test('the rows that a fresh copy has prepared are compared, although their ids differ each time', () => {
   const paid = (cents: number, id = `cart-${(ticks += 1)}`): Seen => ({
     prepared: [inserted('carts', { id, cents: 0 })],

@@ -190,6 +190,9 @@ export function judgeSingle(normal: NormalOutcome, experiment: Experiment): Judg
       remarks,
     };
   }
+  // Its token would not have arrived either. A link that has been used up for it is lost, though.
+  if (differences.every((one) => sessions.has(placeOf(one))) && kept.every(({ op }) => op === 'insert'))
+    return { kind: null, differences: [], remarks: [...differences, ...remarks] };
   // A row in another state than usual, such as an unpaid order, records the failure honestly.
   const isHonest = differences.some(isOtherState) && !keepsAmount(experiment, unserved, kept, differences);
   const isClean = kept.every((change) => isWithdrawn(change, expected.changes));
