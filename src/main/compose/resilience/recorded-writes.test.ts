@@ -170,6 +170,14 @@ const EXPECTED: Record<string, string[]> = {
   ],
   // A file that is deleted after the commit can stay.
   'reported-teams-new': ['DELETE /expenses/* cut: lost-work', 'DELETE /expenses/* cut: partial-write'],
+  'reported-tickets-old': [
+    ...['POST /events/*/questions', 'POST /events/*/orders #voucher'].map(racedInPair),
+    'POST /events/*/questions twice: race',
+    'POST /events/*/invitations twice: race',
+    'POST /events/*/invitations kill: lost-work',
+    'POST /events/*/announcements cut: repeated-write',
+    'POST /events/*/announcements kill: repeated-write',
+  ],
   // Both give two collections one slug.
   'vendure-3.7.2': ['POST server:3000/admin-api #CreateCollection twice: race'],
   'vendure-3.7.3': ['POST server:3000/admin-api #CreateCollection twice: race'],
@@ -230,10 +238,13 @@ test('two writes of Vendure that lose the same job are one finding, whatever it 
   expect(findings.flatMap(({ kind, writes }) => (kind === 'race' ? [] : writes?.requests.length))).toEqual([2, 2]);
 });
 
-test('a race that doubles a log row, and from another state also a count, is one finding', () => {
-  const findings = writeFindingsOf(reportOf('writes/reported-teams-old').writes);
-  const own = findings.filter(({ writes }) => writes?.requests.includes('DELETE api:8000/documents/*'));
-  expect(own.map(({ writes }) => writes)).toMatchObject([{ places: ['db: teams'], faults: ['twice', 'pair'] }]);
+test.each([
+  ['from another state also a count', 'reported-teams-old', 'DELETE api:8000/documents/*', 'db: teams'],
+  ['with other texts loses an update', 'reported-tickets-old', 'POST api:8000/events/*/questions', 'db: tickets_event'],
+])('a race that doubles a log row, and %s, is one finding', (_, name, request, place) => {
+  const findings = writeFindingsOf(reportOf(`writes/${name}`).writes);
+  const own = findings.filter(({ writes }) => writes?.requests.includes(request));
+  expect(own.map(({ writes }) => writes)).toMatchObject([{ places: [place], faults: ['twice', 'pair'] }]);
 });
 
 test('the command of a replayed finding stays in a sandbox', async () => {

@@ -147,14 +147,15 @@ const SAME_CAUSE = [
 ];
 
 /**
- * The same requests have shown these rows of a shared table, beside worse damage. If a fault makes other writes lose them too,
+ * The same requests have shown these rows of a shared table, beside worse damage or at the same call. If a fault makes other writes lose them too,
  * that table has a cause of its own.
  */
 const isPartOf = (minor: Sighting, whole: Sighting, all: readonly Sighting[]): boolean =>
   minor.isShared === true &&
   !whole.isShared &&
   String([minor.kind, minor.trigger, minor.requests]) === String([whole.kind, whole.trigger, whole.requests]) &&
-  whole.differences.some((one) => minor.places.includes(placeOf(one))) &&
+  (whole.differences.some((one) => minor.places.includes(placeOf(one))) ||
+    (minor.kind === 'race' && windowOf(minor) === windowOf(whole))) &&
   (minor.kind === 'race' || all.every((one) => !isSameSharedTable(minor, one) || routesOf(one) === routesOf(minor)));
 
 /** A job that is queued twice repeats the same steps as one that is retried. */
