@@ -117,6 +117,9 @@ export function renamedIdsOf(request: Captured, earlier: readonly Captured[], di
     .map((id) => [id, otherIdOf(id, digits)]);
 }
 
+export const renameIn = (text: string, renamed: ReadonlyMap<string, string>): string =>
+  renamed.size === 0 ? text : text.replaceAll(/[\w@.:-]+/g, (word) => renamed.get(word) ?? word);
+
 export function withOtherIdentity(request: Captured, fields: readonly BodyField[], digits: string): Captured {
   const renew = (id: string): string => otherIdOf(id, digits);
   return {

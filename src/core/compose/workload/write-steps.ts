@@ -3,6 +3,7 @@ import { bodyOf, type RequestSpec } from '../../shared/input/request-spec.ts';
 import type { HttpResponse } from '../resilience/recording/response-classifier.ts';
 import type { BodyField } from './body-fields.ts';
 import { templateOf, type Template } from './carried-values.ts';
+import { renameIn } from './delivery-identity.ts';
 import { fieldsIn, headerOf, specOf, type Noted } from './learned-requests.ts';
 import { withMark } from './marked-request.ts';
 import { parseCookies, withCookies } from './redirect-page.ts';
@@ -179,12 +180,10 @@ export class ChainCopy {
 
   request({ spec, carried, noted, isForeign }: MarkedStep): RequestSpec {
     const marked = noted.kind === 'write' ? withMark(spec, this.#mark) : spec;
-    const rename = (text: string): string =>
-      this.#renamed.size === 0 ? text : text.replaceAll(/[\w@.:-]+/g, (word) => this.#renamed.get(word) ?? word);
     const request = mapTexts(marked, (text, convert) =>
       carried.reduce(
         (all, one) => all.replaceAll(one.placeholder, () => convert(this.#valueOf(one) ?? '')),
-        rename(text),
+        renameIn(text, this.#renamed),
       ),
     );
     return isForeign ? request : withCookies(request, [...this.#cookies]);

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { ownCartsOf, siblingsOf, type FreshCopy } from './fresh-copies.ts';
+import { asOtherRequest, ownCartsOf, siblingsOf, type FreshCopy } from './fresh-copies.ts';
 import { lastWriteOf } from './smoke-test.testing.ts';
 
 /** Each line is a request, its body, and the id in its response. */
@@ -100,4 +100,16 @@ test.each([
   const prepared = await copy?.prepare('zqmark', async () => ({ status: 201, headers: {}, body: '{"id":9}' }));
   const id = isRenamed ? expect.stringMatching(/^ab12\d{8}$/) : 'ab12';
   expect(JSON.parse(atob(prepared?.request.spec.body ?? ''))).toEqual({ [name]: id, cartId: 9, note: 'ab123' });
+});
+
+test('a variant gets another delivery id, unless its signature cannot be renewed', () => {
+  const idsOf = (headers: Record<string, string>) => {
+    const response = { status: 200, headers: {}, body: '{}' };
+    const { template } = lastWriteOf([{ target: '/hooks/pay', body: { id: 'evt_1' }, headers, response }]);
+    const variant = asOtherRequest(template.history, template, template.noted.captured);
+    return [JSON.parse(variant.body).id, new Map(variant.headers).get('x-delivery')];
+  };
+  const [id, delivery] = idsOf({ 'x-delivery': 'evt_1' });
+  expect([id, delivery]).toEqual([expect.stringMatching(/^evt_1\d{8}$/), id]);
+  expect(idsOf({ 'x-delivery': 'evt_1', 'x-signature': 'abc' })).toEqual(['evt_1', 'evt_1']);
 });

@@ -6,8 +6,8 @@ import { randomInt } from 'node:crypto';
 import type { HttpResponse } from '#core/compose/resilience/recording/response-classifier.ts';
 import { isFreeText, markableOf, type BodyField } from '#core/compose/workload/body-fields.ts';
 import { templateOf } from '#core/compose/workload/carried-values.ts';
-import { ownIdsOf, renamedIdsOf, withOtherIdentity } from '#core/compose/workload/delivery-identity.ts';
-import { fieldsIn, isAuthenticated, type Noted } from '#core/compose/workload/learned-requests.ts';
+import { ownIdsOf, renamedIdsOf, renameIn, withOtherIdentity } from '#core/compose/workload/delivery-identity.ts';
+import { fieldsIn, isAuthenticated, type Captured, type Noted } from '#core/compose/workload/learned-requests.ts';
 import { ChainCopy, chainOf, chainsOf, markStep, plainStep, type Step } from '#core/compose/workload/write-steps.ts';
 import { ProjectRequest } from '../resilience/project-request.ts';
 
@@ -48,6 +48,13 @@ function renamedIn(history: History, steps: readonly Step[]): Map<string, string
   const [exchanges, digits] = [[...history.keys()].map(({ captured }) => captured), randomDigits()];
   const adding = steps.filter(({ noted }) => history.get(noted)?.appended.length);
   return new Map(adding.flatMap(({ noted }) => renamedIdsOf(noted.captured, exchanges, digits)));
+}
+
+/** Gives a variant of `write` an identity of its own. */
+export function asOtherRequest(history: History, write: Step, variant: Captured): Captured {
+  const renamed = renamedIn(history, [write]);
+  const headers = variant.headers.map(([name, value]): [string, string] => [name, renameIn(value, renamed)]);
+  return { ...variant, headers, body: renameIn(variant.body, renamed) };
 }
 
 /** `steps` ends with the write. */

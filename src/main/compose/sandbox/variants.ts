@@ -2,13 +2,13 @@
 import { lettersOf } from '#core/compose/resilience/experiments/encode.ts';
 import type { EventOf } from '#core/compose/resilience/recording/events.ts';
 import { fillTemplate } from '#core/compose/workload/carried-values.ts';
-import type { Noted } from '#core/compose/workload/learned-requests.ts';
+import type { Captured, Noted } from '#core/compose/workload/learned-requests.ts';
 import { otherChoices } from '#core/compose/workload/other-choices.ts';
 import { otherFields, otherKey } from '#core/compose/workload/other-fields.ts';
 import { otherNumbers } from '#core/compose/workload/other-numbers.ts';
 import { swappedRecords } from '#core/compose/workload/swapped-records.ts';
 import type { ProjectRequest } from '../resilience/project-request.ts';
-import { freshCopyOf, textsOf, type FreshCopy, type History } from './fresh-copies.ts';
+import { asOtherRequest, freshCopyOf, textsOf, type FreshCopy, type History } from './fresh-copies.ts';
 import { requestOf } from './learned-writes.ts';
 import { swappedUsers } from './swapped-users.ts';
 import type { Context } from './tester.ts';
@@ -37,6 +37,14 @@ export function derive(
   const write = bench.writes.derive(parent, sent, state);
   record({ type: 'write-derived', atMs: Date.now(), write, of: parent, ...traits });
   return write;
+}
+
+/** Adds another request of the write's kind, to be sent from its state. */
+function variantOf(context: Context, write: number, captured: Captured, traits: Traits = {}): number {
+  const { writes } = context.bench;
+  const { template } = writes.learned[write] ?? {};
+  const request = requestOf(template ? asOtherRequest(template.history, template, captured) : captured);
+  return derive(context, write, request, writes.stateOf(write), traits);
 }
 
 /** Adds the same write, to be sent from another state. */
@@ -79,7 +87,7 @@ export function onOtherRecords(context: Context, write: number): number[] {
   return [...sources].flatMap((source) => {
     const other = earlier.findLast((step) => step.label === source.label && !sources.has(step));
     const captured = other && fillTemplate(template, (one) => (one === source ? other : one).captured.response);
-    return captured ? derive(context, write, requestOf(captured), writes.stateOf(write), { setup: 'records' }) : [];
+    return captured ? variantOf(context, write, captured, { setup: 'records' }) : [];
   });
 }
 
@@ -91,7 +99,7 @@ export function* withOtherChoices(context: Context, write: number): Generator<nu
   const earlier = stepsBefore(template).map(({ captured }) => captured);
   for (const chosen of otherChoices(template.captured, earlier).slice(0, CHOICES_MAX)) {
     const captured = fillTemplate({ ...template, captured: chosen }, (source) => source.captured.response);
-    if (captured) yield derive(context, write, requestOf(captured), writes.stateOf(write), { setup: 'choice' });
+    if (captured) yield variantOf(context, write, captured, { setup: 'choice' });
   }
 }
 
@@ -121,7 +129,7 @@ export function withRecordsSwapped(context: Context, write: number): number[] {
   const { template } = writes.learned[write] ?? {};
   if (!template || writes.freshCopyOf(write)) return [];
   return swappedRecords(template.noted.captured, stepsBefore(template)).map((captured) =>
-    derive(context, write, requestOf(captured), writes.stateOf(write), { setup: 'swapped' }),
+    variantOf(context, write, captured, { setup: 'swapped' }),
   );
 }
 
@@ -131,7 +139,7 @@ export function withUsersSwapped(context: Context, write: number): number[] {
   const { template } = writes.learned[write] ?? {};
   if (!template || writes.freshCopyOf(write)) return [];
   return swappedUsers(template.history, template).map((captured) =>
-    derive(context, write, requestOf(captured), writes.stateOf(write), { setup: 'mutual' }),
+    variantOf(context, write, captured, { setup: 'mutual' }),
   );
 }
 
@@ -165,7 +173,7 @@ export function* withOtherFields(context: Context, write: number): Generator<num
   if (!edits && !rewritesText(context, write)) return;
   const exchanges = [...template.history.keys()].map(({ captured }) => captured);
   for (const captured of otherFields(template.noted.captured, exchanges).slice(0, FIELDS_MAX))
-    yield derive(context, write, requestOf(captured), writes.stateOf(write), { setup: 'fields' });
+    yield variantOf(context, write, captured, { setup: 'fields' });
 }
 
 /** A smoke test sets one label of a record. Returns the write that sets another. */
@@ -179,7 +187,7 @@ export function withOtherKey(context: Context, write: number): number[] {
       .flatMap(({ cells }) => Object.entries(cells))
       .some(([column, { to }]) => column.endsWith(`.${name}`) || values.hasKey(to, name));
   const captured = otherKey(template.noted.captured, isStored);
-  return captured ? [derive(context, write, requestOf(captured), writes.stateOf(write), { setup: 'fields' })] : [];
+  return captured ? [variantOf(context, write, captured, { setup: 'fields' })] : [];
 }
 
 /** The writes that may store another value after this one. The last is the same again, which moves a counter. */
@@ -189,8 +197,7 @@ export async function* withOtherValues(context: Context, write: number): AsyncGe
   if (reworded !== null) yield reworded;
   const { template } = writes.learned[write] ?? {};
   const renumbered = template && !writes.freshCopyOf(write) ? otherNumbers(template.noted.captured) : [];
-  for (const captured of renumbered.slice(0, NUMBERS_MAX))
-    yield derive(context, write, requestOf(captured), writes.stateOf(write));
+  for (const captured of renumbered.slice(0, NUMBERS_MAX)) yield variantOf(context, write, captured);
   yield write;
 }
 
