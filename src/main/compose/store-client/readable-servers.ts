@@ -60,7 +60,9 @@ export class ReadableServers {
       const { node, container, system, launch: own, processes } = server;
       const peers = servers.filter((other) => other !== server && other.system === system).map(({ launch }) => launch);
       const others = launches.filter((launch) => launch !== own && !peers.includes(launch));
-      const logins = auditLogins(system, { hosts: this.#hostsOf(server), own, peers, others }, this.#given);
+      const titles = servers.flatMap((one) => (one === server || peers.includes(one.launch) ? one.processes : []));
+      const sources = { hosts: this.#hostsOf(server), own, peers, others, processes: titles };
+      const logins = auditLogins(system, sources, this.#given);
       const titlePorts = system === 'redis' ? redisPortsIn(processes.filter((line) => !isSentinel(line))) : [];
       return { node, service: container.service || node, system, logins, titlePorts };
     });

@@ -81,3 +81,14 @@ test('a caller’s URL tells which system a stopped service runs', () => {
   const callers = [launch({ DATABASE_URL: 'postgres://db/shop', API: 'http://api:8000' })];
   expect([systemExpectedAt(['db'], callers), systemExpectedAt(['api'], callers)]).toEqual(['postgres', null]);
 });
+
+test('the user of a connection to PostgreSQL is tried, if no variable names one', () => {
+  const processes = [
+    'postgres: checkpointer',
+    'postgres: walsender replicator 172.18.0.4(51000) streaming 0/3000148',
+    'postgres: 16/main: app shop 172.18.0.3(40000) idle',
+    'postgres: app shop 172.18.0.3(40002) idle in transaction',
+  ];
+  const sources = { hosts: ['db'], own: launch({}), peers: [], others: [], processes };
+  expect(auditLogins('postgres', sources, {})).toEqual([{ user: 'app', database: 'shop' }, {}]);
+});

@@ -113,6 +113,13 @@ function imageLogins(system: ReadableSystem, launch: ContainerLaunch): Login[] {
   });
 }
 
+/** PostgreSQL names the user and the database of each connection in a process title. It may trust that user without a password. */
+const connectedLogins = (processes: readonly string[]): Login[] =>
+  processes.flatMap((title) => {
+    const [, user, database] = /^postgres: (?:\S+: )?(\S+) (\S+) [\da-f.:]+\(\d+\)/.exec(title) ?? [];
+    return user === undefined || user === 'walsender' ? [] : loginOf({ user, database });
+  });
+
 /** The system that other containers expect at one of these host names, or null. */
 export const systemExpectedAt = (
   hosts: readonly string[],
@@ -128,6 +135,8 @@ export type LoginSources = {
   /** The other containers that run the same system. A replica often has no credentials of its own. */
   peers: readonly ContainerLaunch[];
   others: readonly ContainerLaunch[];
+  /** The titles of its own processes, and of its peers'. */
+  processes?: readonly string[];
 };
 
 /**
@@ -136,7 +145,7 @@ export type LoginSources = {
  */
 export function auditLogins(
   system: ReadableSystem,
-  { hosts, own, peers, others }: LoginSources,
+  { hosts, own, peers, others, processes = [] }: LoginSources,
   given: Login,
 ): Login[] {
   // Settings that name no system, such as `DB_PASSWORD`, are for Redis only if they name its host.
@@ -153,6 +162,7 @@ export function auditLogins(
     ...peers.flatMap((launch) => imageLogins(system, launch)),
     // A caller may reach the store through a proxy.
     ...loginsOf(callers.filter((mention) => fits(mention) && isInProject(mention))),
+    ...(system === 'postgres' ? connectedLogins(processes) : []),
   ];
   const withGiven = Object.keys(given).length === 0 ? [] : [...found, {}].map((login) => ({ ...login, ...given }));
   const variants = (logins: Login[]) =>
