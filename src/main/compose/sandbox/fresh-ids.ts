@@ -55,8 +55,7 @@ export class FreshIds {
     const messages = normal.calls.filter((call) => isWrite(call) && !call.isHttp && normal.isUnreadable(call.to));
     // A mail starts no job.
     if (messages.every(({ command }) => command === 'message')) return [];
-    const { sentMs = Infinity } = writes.learned[write] ?? {};
-    const nextMs = Math.min(...writes.learned.map((one) => one.sentMs ?? 0).filter((atMs) => atMs > sentMs));
+    const [sentMs, nextMs] = writes.spanOf(write);
     const known = new Set([...normal.calls.map(callKey), ...gates.background, ...late.polls.keys()]);
     return late.jobs
       .filter(({ atMs }) => atMs > sentMs && atMs < nextMs + POLL_PERIOD_MS)

@@ -9,6 +9,7 @@ import {
   hasJobWrites,
   hasMovedOn,
   LATE_MS_MAX,
+  overdueIn,
   SLOW_PERIOD_MS,
   tableWrittenBy,
 } from '#core/compose/resilience/experiments/late-jobs.ts';
@@ -196,7 +197,9 @@ export class Learner {
       if (seen.early?.startMs !== draft.startMs) seen = { early: draft };
       if (draft.waitedMs >= usualMs) seen.usual ??= draft;
       const pollMs = feeds(setting, late.polls, draft) ? SLOW_PERIOD_MS : 0;
-      const lateMs = expectedLateMs(setting, late.writes, writes.learned[write]?.sentMs ?? 0, draft);
+      const [sentMs, nextMs] = writes.spanOf(write);
+      const expected = [...late.writes, ...overdueIn(late.jobs, sentMs, nextMs, draft)];
+      const lateMs = expectedLateMs(setting, expected, sentMs, draft);
       return Math.max(usualMs, pollMs, lateMs + POLL_PERIOD_MS);
     });
     // This also keeps `#learnAsPrompt` from being called a second time.

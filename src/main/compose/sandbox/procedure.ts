@@ -16,6 +16,7 @@ import {
   errorsOf,
   repeatedCutOf,
 } from '#core/compose/resilience/experiments/points.ts';
+import { firstDeliveriesOf, needsOtherDeliveries } from '#core/compose/resilience/experiments/redeliveries.ts';
 import { mayRenewKey } from '#core/compose/resilience/experiments/renewed-keys.ts';
 import { lagsOf } from '#core/compose/resilience/experiments/replicas.ts';
 import {
@@ -33,7 +34,12 @@ import { gapProbeOf } from '#core/compose/resilience/experiments/sequences.ts';
 import { readsShowing } from '#core/compose/resilience/experiments/stale-reads.ts';
 import { listOf } from '#core/compose/resilience/experiments/write-results.ts';
 import { message, timed, type ResilienceMessage } from '#core/compose/resilience/message.ts';
-import type { Experiment, ExperimentPlan, WriteFault } from '#core/compose/resilience/recording/experiment-events.ts';
+import type {
+  Action,
+  Experiment,
+  ExperimentPlan,
+  WriteFault,
+} from '#core/compose/resilience/recording/experiment-events.ts';
 import { LateJobSearch } from './late-job-search.ts';
 import { Learner } from './learner.ts';
 import { Races } from './races.ts';
@@ -219,7 +225,7 @@ export class Procedure {
     const sent = experiments.hasIdentity(write) ? [write, write] : [write];
     for (const action of errorsOf(experiments.normalOf(write))) {
       const cuts = experiments.like({ write, sent, action: { ...action, type: 'cut-before' } });
-      if (cuts.every((cut) => experiments.causesOf(cut).length === 0)) await this.#tester.test({ write, sent, action });
+      if (cuts.every((cut) => experiments.causesOf(cut).length === 0)) await this.#deliver(write, action);
       // Each further one would cost a restart.
       if (experiments.from(write).some(({ isLeftOpen }) => isLeftOpen)) return;
     }
@@ -236,13 +242,22 @@ export class Procedure {
     return last;
   }
 
-  /** A sender that gives its request an identity also delivers it again after a failure. Any request is retried if it may have left a lock, or have spent an idempotency key. */
-  async #interrupt(write: number, actions: NonNullable<ExperimentPlan['action']>[]): Promise<void> {
-    const sent = this.#context.experiments.hasIdentity(write) ? [write, write] : [write];
+  /** Like `#survives`, with as many deliveries as the write's sender may make. */
+  async #deliver(write: number, action: Action): Promise<Experiment | undefined> {
+    const { experiments } = this.#context;
+    const send = (times: number) => this.#survives({ write, sent: times > 1 ? [write, write] : [write], action });
+    if (!experiments.hasIdentity(write)) return send(1);
+    const first = await send(firstDeliveriesOf(experiments.normalOf(write), action));
+    if (!first || !needsOtherDeliveries(first)) return first;
+    return first.sent.length > 1 ? (await send(1)) && first : send(2);
+  }
+
+  /** A request is retried if it may have left a lock, or have spent an idempotency key. */
+  async #interrupt(write: number, actions: Action[]): Promise<void> {
     const { experiments, bench } = this.#context;
     for (const action of actions) {
       const sessions = bench.writes.sessions.length;
-      const last = await this.#survives({ write, sent, action });
+      const last = await this.#deliver(write, action);
       if (last === undefined) continue;
       const [inTurn] = experiments.like({ write, sent: [write, write] });
       const normal = experiments.normalOf(write);

@@ -139,6 +139,12 @@ export class Writes {
     return true;
   }
 
+  /** When the smoke test sent the write, and the next one. */
+  spanOf(write: number): [sentMs: number, nextMs: number] {
+    const { sentMs = Infinity } = this.learned[write] ?? {};
+    return [sentMs, Math.min(...this.learned.map((one) => one.sentMs ?? 0).filter((atMs) => atMs > sentMs))];
+  }
+
   overtakersOf(write: number): readonly ServiceEdge[] {
     return this.#entries[write]?.overtakers ?? [];
   }

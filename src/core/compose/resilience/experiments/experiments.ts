@@ -16,6 +16,7 @@ import { judgeRetry } from './left-locks.ts';
 import { isShared, lacksSharedCount } from './log-tables.ts';
 import { isWrite, NormalOutcome, pointKey, type Setting } from './normal-outcome.ts';
 import { comparesReads, isRace, meetsJob } from './points.ts';
+import { awaitsRedelivery } from './redeliveries.ts';
 import { judgeRenewedKey } from './renewed-keys.ts';
 import { judgeLag, judgeReplicas } from './replicas.ts';
 import { judgeSecondCount } from './second-counts.ts';
@@ -287,6 +288,7 @@ export class Experiments {
     if (action.isProbe) return { kind: null, differences: [], remarks: [] };
     if (action.expiresMs !== undefined) return judgeInvalidation(normal, this.#readsAround(experiment), experiment);
     if (action.hasReads) return judgeRolledBack(normal, experiment);
+    if (this.hasIdentity(write) && awaitsRedelivery(experiment)) return { kind: null, differences: [], remarks: [] };
     if (action.isInRepeat && isRepeat) return judgeFailedCheck(normal, experiment);
     // Older recordings lack the flag.
     if (action.isRetried ?? isRepeat)

@@ -6,6 +6,7 @@ import {
   hasJobWrites,
   hasMovedOn,
   lateWritesIn,
+  overdueIn,
   slowlyPolled,
   untestedAmong,
 } from './late-jobs.ts';
@@ -71,4 +72,12 @@ test('a job that has ended before the first look still shows in its calls', () =
       new Notes([]).run({ write: 0, sent: [0] }, { rows: [], calls: [upload, claim, ...more, job('COMMIT')] }),
     );
   expect([hasJob(convert), hasJob()]).toEqual([true, false]);
+});
+
+test('a job that the smoke test has waited for is overdue until its repeat makes it', () => {
+  const [remind, later] = [job('UPDATE reminders'), job('UPDATE orders')];
+  const jobs = [remind, later].map((one, index) => ({ call: one, atMs: 2_000 * (index + 1) }));
+  const repeatWith = (...calls: (typeof remind)[]) => new Notes([]).run({ write: 0, sent: [0] }, { rows: [], calls });
+  expect(overdueIn(jobs, 0, 3_000, repeatWith())).toEqual(jobs.slice(0, 1));
+  expect(overdueIn(jobs, 0, 3_000, repeatWith(remind))).toEqual([]);
 });

@@ -86,6 +86,15 @@ export function expectedLateMs(
   return Math.max(0, ...firsts.map(({ atMs }) => atMs - sentMs));
 }
 
+/**
+ * The writes of `jobs` between a step of the smoke test and the next one, that its repeat has not made yet. A job that was
+ * just in time then may have missed a poll now.
+ */
+export function overdueIn(jobs: readonly TimedCall[], sentMs: number, nextMs: number, repeat: Experiment): TimedCall[] {
+  const made = new Set(repeat.calls.map(callKey));
+  return jobs.filter(({ call, atMs }) => atMs > sentMs && atMs < nextMs && !made.has(callKey(call)));
+}
+
 /** Whether a longer wait has changed what the write had stored by then. A timer does not. */
 export function hasMovedOn(early: Experiment, late: Experiment): boolean {
   const stored = new Set(early.changes.map(placeOf));
