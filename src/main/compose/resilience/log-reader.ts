@@ -1,7 +1,7 @@
 /** Follows the services' logs during a run, and turns what normal operation did not log into events without text. */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Client } from '#contract/contract.ts';
-import { patternKey, readEntry, type Entry } from '#core/compose/resilience/logs/entry.ts';
+import { patternKey, readEntry, sharedStartOf, type Entry } from '#core/compose/resilience/logs/entry.ts';
 import { EntrySplitter, type RawEntry } from '#core/compose/resilience/logs/entry-splitter.ts';
 import { logKey } from '#core/compose/resilience/logs/log-index.ts';
 import type { EventOf } from '#core/compose/resilience/recording/events.ts';
@@ -48,7 +48,13 @@ export function readLogs(context: Context, nodes: readonly Node[]): (nowMs: numb
 }
 
 /** `pattern` is null while its source file is looked up. */
-type Tracked = { pattern: LogPattern | null; isRecorded: boolean; lastMs: number; pendingMs: number[] };
+type Tracked = {
+  textKey: string;
+  pattern: LogPattern | null;
+  isRecorded: boolean;
+  lastMs: number;
+  pendingMs: number[];
+};
 
 class ServiceLog {
   readonly #context: Context;
@@ -147,14 +153,16 @@ class ServiceLog {
     const tracked = known.get(key);
     this.#hasSkipped ||= tracked === undefined;
     if (tracked === undefined || Math.abs(raw.atMs - tracked.lastMs) < SPACING_MS[entry.level]) return;
+    const { texts } = this.#context;
+    texts?.set(tracked.textKey, sharedStartOf(texts.get(tracked.textKey) ?? entry.message, entry.message));
     tracked.pendingMs.push((tracked.lastMs = raw.atMs));
     this.#pending.add(tracked);
   }
 
   #track(entry: Entry): Tracked {
-    const [{ message, frames, level, code, isShutdown }, id] = [entry, this.#nextId()];
-    const tracked: Tracked = { pattern: null, isRecorded: false, lastMs: 0, pendingMs: [] };
-    this.#context.texts?.set(logKey(this.#context.run.startedAtMs, id), message);
+    const [{ frames, level, code, isShutdown }, id] = [entry, this.#nextId()];
+    const textKey = logKey(this.#context.run.startedAtMs, id);
+    const tracked: Tracked = { textKey, pattern: null, isRecorded: false, lastMs: 0, pendingMs: [] };
     const traits = {
       ...(code && { code }),
       ...(isShutdown && { isShutdown }),

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { EntrySplitter } from './entry-splitter.ts';
-import { patternKey, readEntry, UNHANDLED_EVENT, type Entry } from './entry.ts';
+import { patternKey, readEntry, sharedStartOf, UNHANDLED_EVENT, type Entry } from './entry.ts';
 
 function entriesIn(text: string): Entry[] {
   const splitter = new EntrySplitter();
@@ -101,4 +101,12 @@ test.each(['\u001B[31mred\u001B[0m \u001B]0;title\u0007\u202E', '{"msg":"red \\u
 
 test.each(['a', '{"a":', ' at (', '/a.go:1', '\u0000'])('a megabyte of %j gives one short message', (part) => {
   expect(entriesIn(part.repeat(1e6 / part.length)).map(({ message }) => message.length <= 201)).toEqual([true]);
+});
+
+test.each([
+  ['*8 upstream closed, request: "POST /users/2"', '*7 upstream closed, request: "POST /users/1"'],
+  ['*8 upstream closed, request: "POST /orders"', '*7 upstream closed, request: "POST /…'],
+  ['*1008 upstream closed, request: "POST /use…', '*7 upstream closed, request: "POST /users/1"'],
+])('the text of a pattern that also has %s', (other, shared) => {
+  expect(sharedStartOf('*7 upstream closed, request: "POST /users/1"', other)).toBe(shared);
 });

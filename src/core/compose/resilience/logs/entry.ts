@@ -50,12 +50,22 @@ export function readEntry(lines: readonly string[]): Entry {
   };
 }
 
+const WORD = /[\p{L}\p{N}_.-]+/gu;
+const masked = (word: string): string => (/\d|^[a-f]{6,}$|^[^.]{21,}$/.test(word) ? '#' : word);
+
+/** One text stands for all entries of a pattern, so it ends at the first word that `other` does not share. */
+export function sharedStartOf(text: string, other: string): string {
+  // The last word of a long message may have been cut.
+  const words = [...other.matchAll(WORD)].slice(0, other.endsWith('…') ? -1 : undefined);
+  const own = [...text.matchAll(WORD)].slice(0, text.endsWith('…') ? -1 : undefined);
+  const differing = own.find(([word], index) => words[index] && masked(words[index][0]) !== masked(word));
+  return differing ? `${text.slice(0, differing.index)}…` : text;
+}
+
 /** Equal for entries that differ only in their numbers and ids. */
 export function patternKey({ message, level, frames, caller }: Entry): string {
   const origin = frames.find(({ library }) => library === null) ?? caller;
-  const words = message.replaceAll(/[\p{L}\p{N}_.-]+/gu, (word) =>
-    /\d|^[a-f]{6,}$|^[^.]{21,}$/.test(word) ? '#' : word,
-  );
+  const words = message.replaceAll(WORD, masked);
   // Numbers of different lengths move the point at which a long message was cut.
   return `${level} ${origin?.file}:${origin?.line} ${words.slice(0, MESSAGE_MAX / 2)}`;
 }
