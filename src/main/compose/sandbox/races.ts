@@ -1,7 +1,7 @@
 /** Sends a write beside a second request: an equal one, a variant, a read, or another write. */
 import { differencesOf, type Difference } from '#core/compose/resilience/experiments/differences.ts';
 import { sharedRowsOf } from '#core/compose/resilience/experiments/encode.ts';
-import { followUpHoldsOf, staleEditsOf } from '#core/compose/resilience/experiments/follow-ups.ts';
+import { followUpHoldsOf, mayCancel, staleEditsOf } from '#core/compose/resilience/experiments/follow-ups.ts';
 import { cacheHoldsOf, readHoldsOf } from '#core/compose/resilience/experiments/cache-points.ts';
 import { takesEffect } from '#core/compose/resilience/experiments/pairs.ts';
 import { holdsAtOnceOf, holdsOf, isRace, overlapsOf } from '#core/compose/resilience/experiments/points.ts';
@@ -86,10 +86,12 @@ export class Races {
       const followUp = asFollowUp(this.#context, write, later) ?? (await this.#asNextStep(write, later));
       if (followUp === null) continue;
       const plan = { write, sent: [write, followUp] };
-      if (!(await this.#tester.refer(plan)).responses.every(({ isAcknowledged }) => isAcknowledged)) continue;
+      const [first, second] = (await this.#tester.refer(plan)).responses;
+      if (!first?.isAcknowledged || !(second?.isAcknowledged || mayCancel(...normals))) continue;
       tried += 1;
       for (const action of holds) if (await this.#tester.test({ ...plan, action })) break;
-      for (const action of staleEditsOf(...normals)) await this.#tester.test({ ...plan, action });
+      for (const action of second?.isAcknowledged ? staleEditsOf(...normals) : [])
+        await this.#tester.test({ ...plan, action });
     }
   }
 

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import type { Row } from '#protocol/store-changes.ts';
 import { at, call, inserted, Notes, updated } from './experiments.testing.ts';
-import { staleEditsOf } from './follow-ups.ts';
+import { mayCancel, staleEditsOf } from './follow-ups.ts';
 
 const WRITES = ['POST /sites', 'PATCH /sites/*'].map((request) => ({ request, appended: [] }));
 const BUILD = call('UPDATE sites', { from: 'worker', isJob: true });
@@ -45,4 +45,23 @@ test.each([
   };
   const plan = { write: 0, sent: [0, 1], action: at('follow-up', BUILD) };
   expect(notes.experiments.judge(notes.run(plan, seen)).kind).toBe(kind);
+});
+
+test.each([
+  ['is overwritten', 'cancelled', 'built', 200, 'race'],
+  ['stays', 'cancelled', 'cancelled', 200, null],
+  ['is completed by the job', 'cancelling', 'cancelled', 200, null],
+  ['is refused during the job too', 'building', 'built', 409, null],
+])('a cancellation that is refused after the job, and %s', (_, interim, final, status, kind) => {
+  const cancelled = [updated('sites', { ...BUILT, state: 'building' }, { state: interim.replace('building', 'off') })];
+  const notes = new Notes(WRITES)
+    .learn(0, { rows: site({}), calls: [call('INSERT sites'), BUILD] })
+    .learn(1, { rows: cancelled, calls: [call('UPDATE sites')] });
+  notes.run({ write: 0, sent: [0, 1] }, { rows: site({}), statuses: [200, 409] });
+  const race = notes.run(
+    { write: 0, sent: [0, 1], action: at('follow-up', BUILD) },
+    { interim: site({ state: interim }), rows: site({ state: final }), statuses: [200, status] },
+  );
+  expect(mayCancel(notes.experiments.normalOf(0), notes.experiments.normalOf(1))).toBe(true);
+  expect(notes.experiments.judge(race).kind).toBe(kind);
 });

@@ -28,8 +28,35 @@ export function staleEditsOf(normal: NormalOutcome, later: NormalOutcome): Actio
   return edit ? [{ type: 'stale-edit', point: edit.point, job: job.point }] : [];
 }
 
+/** Whether `later` sets a state in a table that the write's job updates. It may come too late once that job has ended. */
+export const mayCancel = (normal: NormalOutcome, later: NormalOutcome): boolean =>
+  !hasJobs(later) &&
+  later.effect.some(
+    ({ op, table, cells }) =>
+      op === 'update' &&
+      Object.values(cells).some(({ isLabel }) => isLabel) &&
+      normal.calls.some((call) => call.isJob && isWrite(call) && tableOf(call) === table),
+  );
+
 const isAt = (one: Difference, other: Difference): boolean =>
   placeOf(one) === placeOf(other) && [undefined, other.column].includes(one.column);
+
+/**
+ * For a follow-up that is refused once the job has ended, such as a cancellation. If it is acknowledged, the job must not replace
+ * its state with the usual one. `interim` are the changes at its response.
+ */
+function judgeCancellation(later: NormalOutcome, usual: Change[], interim: Change[], changes: Change[]): Judgement {
+  const [scope, unusual] = [scopeOf(later.effect), differencesOf(usual, changes)];
+  const judged = split(
+    differencesOf(interim, changes),
+    (one) =>
+      one.column !== undefined &&
+      one.expected?.isLabel === true &&
+      scope.has(columnOf(one, one.column)) &&
+      !unusual.some((other) => isAt(other, one)),
+  );
+  return { kind: judged.differences.length > 0 ? 'race' : null, differences: judged.differences, remarks: [] };
+}
 
 /**
  * `references` sent the follow-up after the job had ended. A job that starts after it may rightly do something else, so only
@@ -46,6 +73,9 @@ export function judgeFollowUp(
   const volatile = new Set(volatileColumns(references.map((one) => later.compared(normal.compared(one.changes)))));
   const compared = (some: Change[]): Change[] => later.compared(normal.compared(some, volatile));
   const expected = compared(references[0]?.changes ?? changes);
+  const haveSucceeded = responses.every(({ isAcknowledged }) => isAcknowledged);
+  if (haveSucceeded && references[0]?.responses[1]?.isAcknowledged === false)
+    return judgeCancellation(later, expected, compared(interim ?? changes), compared(changes));
   const early = differencesOf(expected, compared(interim ?? changes));
   const scope = scopeOf(later.effect);
   const deleted = later.effect.filter(({ op }) => op === 'delete');
@@ -68,7 +98,7 @@ export function judgeFollowUp(
     differsFrom(interim ?? changes, one) &&
     !differsFrom(normal.effect, one);
   const judged = split(
-    responses.every(({ isAcknowledged }) => isAcknowledged) ? differencesOf(expected, compared(changes)) : [],
+    haveSucceeded ? differencesOf(expected, compared(changes)) : [],
     (one) => isUndone(one) && (wasRight(one) || isOutdated(one)) && !normal.isInQueue(one) && !isJobRow(normal, one),
   );
   return { kind: judged.differences.length > 0 ? 'race' : null, ...judged };

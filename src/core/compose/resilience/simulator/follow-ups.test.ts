@@ -33,7 +33,7 @@ const changesOf = (before: Db, after: Db): RowChange[] =>
     .filter((row) => JSON.stringify(row.before) !== JSON.stringify(row.after));
 
 /** What the job has undone. */
-function undoneBy(job: Job, request: Request, status = 200): string[] {
+function undoneBy(job: Job, request: Request, status = 200, isRefusedAfterJob = false): string[] {
   const done = job(CREATED, CREATED.videos);
   const calls = [call('INSERT videos'), call('UPDATE videos', { from: 'worker', isJob: true, connection: 1 })];
   const notes = new Notes(['POST /videos', 'later'].map((name) => ({ request: name, appended: [] })))
@@ -42,7 +42,8 @@ function undoneBy(job: Job, request: Request, status = 200): string[] {
   const [action, ...more] = followUpHoldsOf(notes.experiments.normalOf(0), notes.experiments.normalOf(1));
   expect([action?.point.from, more]).toEqual(['worker', []]);
   const [plan, interim] = [{ write: 0, sent: [0, 1] }, status === 200 ? request(CREATED) : CREATED];
-  notes.run(plan, { rows: changesOf({}, request(done)) });
+  const refused = { rows: changesOf({}, done), statuses: [201, 409] };
+  notes.run(plan, isRefusedAfterJob ? refused : { rows: changesOf({}, request(done)) });
   const held = notes.run(
     { ...plan, ...(action && { action }) },
     { interim: changesOf({}, interim), rows: changesOf({}, job(interim, CREATED.videos)), statuses: [201, status] },
@@ -66,4 +67,8 @@ test('a job that checks its record again is never accused, although it then ends
 
 test('a request may be refused until the job has ended', () => {
   expect(undoneBy(savesAll, rename, 409)).toEqual([]);
+});
+
+test('a request that is refused after the job must still stay if it has come in time', () => {
+  expect([savesOwn, checksAgain].map((job) => undoneBy(job, archive, 200, true))).toEqual([['state'], []]);
 });
