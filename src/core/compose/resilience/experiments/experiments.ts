@@ -16,7 +16,7 @@ import { judgeRetry } from './left-locks.ts';
 import { isShared, lacksSharedCount } from './log-tables.ts';
 import { isWrite, NormalOutcome, pointKey, type Setting } from './normal-outcome.ts';
 import { comparesReads, isRace, meetsJob } from './points.ts';
-import { awaitsRedelivery } from './redeliveries.ts';
+import { awaitsRedelivery, withoutRefetched } from './redeliveries.ts';
 import { judgeRenewedKey } from './renewed-keys.ts';
 import { judgeLag, judgeReplicas } from './replicas.ts';
 import { judgeSecondCount } from './second-counts.ts';
@@ -278,7 +278,10 @@ export class Experiments {
   #judgeLate(normal: NormalOutcome, experiment: Experiment): Judgement {
     if (this.#derived.get(experiment.write)?.isCounted) return judgeSecondCount(normal, experiment);
     if (this.isDeletion(experiment.write)) return judgeSecondDeletion(normal, experiment);
-    if (this.hasIdentity(this.parentOf(experiment.write))) return judgeLate(normal, experiment);
+    if (this.hasIdentity(this.parentOf(experiment.write))) {
+      const normals = this.setting.writes.map((_, write) => this.normalOf(write));
+      return withoutRefetched(normals, experiment, judgeLate(normal, experiment));
+    }
     return { ...judgeSecondDeletion(normal, experiment), trigger: 'second-transition' };
   }
 

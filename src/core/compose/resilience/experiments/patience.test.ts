@@ -152,3 +152,16 @@ describe('a worker that relays an outbox to its own queue', () => {
     expect(waits).toEqual([10_000, 300]);
   });
 });
+
+test.each([
+  ['without the label’s code', null, 100_000],
+  ['with another code', 'B 2', 3_000],
+])('a success that has bought no label, and has stored its row %s', (_, code, waitMs) => {
+  const buy = call('POST /labels', { to: 'carrier', write: 'once' });
+  const shipment = (value: string | null) => [inserted('orders', { id: 1, code: value })];
+  const notes = newNotes().learn(0, { rows: shipment('A 1'), calls: [order, buy] });
+  const plan = { write: 0, sent: [0], action: at('cut-before', buy) };
+  const cut = notes.run(plan, { rows: shipment(code), calls: [order, { ...buy, isUnserved: true }] });
+  const circumstances = { arrivalMs: undefined, hasWaited: false, isKnown: false, slowestRecoveryMs: 0 };
+  expect(patienceMs(notes.experiments.normalOf(0), cut, notes.experiments.judge(cut), circumstances)).toBe(waitMs);
+});

@@ -121,22 +121,21 @@ const hasScheduledJob = (normal: NormalOutcome, { changes }: Experiment): boolea
       normal.effect.every((usual) => placeOf(usual) !== placeOf(row)),
   );
 
-/** Whether a request has succeeded without one of its steps, and has stored something in its place. That may be a job which makes up for it. */
+/** Whether a request has succeeded without one of its steps, and has stored something in its place or left a new row's value empty. A job may make up for that step. */
 function mayHaveDeferred(normal: NormalOutcome, { responses, calls }: Experiment, all: readonly Difference[]): boolean {
   const usual = new Set(normal.calls.map(callKey));
   // The keys of a busy queue come and go by themselves.
   const isDeliberate = ({ store }: Difference): boolean =>
     !normal.setting.keyStores.includes(store) ||
     calls.some((call) => call.to === store && isWrite(call) && !call.isJob && !usual.has(callKey(call)));
+  const isSign = (one: Difference): boolean =>
+    isOtherState(one) ||
+    (one.op === 'insert' && (one.type === 'extra' || (one.type === 'value' && one.seen?.isEmpty === true))) ||
+    (one.op === 'update' && one.type === 'extra' && one.seen?.isLabel === true);
   return (
     responses[0]?.isAcknowledged === true &&
     all.some(({ type, store }) => type === 'missing' && !normal.isQueue(store)) &&
-    all.some(
-      (one) =>
-        (isOtherState(one) ||
-          (one.type === 'extra' && (one.op === 'insert' || (one.op === 'update' && one.seen?.isLabel)))) &&
-        isDeliberate(one),
-    )
+    all.some((one) => isSign(one) && isDeliberate(one))
   );
 }
 

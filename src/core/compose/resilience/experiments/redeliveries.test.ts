@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { at, call, inserted, Notes } from './experiments.testing.ts';
+import { at, call, inserted, Notes, updated } from './experiments.testing.ts';
 import { firstDeliveriesOf, needsOtherDeliveries } from './redeliveries.ts';
 
 const [receipt, event] = [inserted('receipts', { id: 1 }), inserted('events', { id: 1 })];
@@ -34,3 +34,21 @@ test.each([
     expect([notes.experiments.judge(cut).kind, needsOtherDeliveries(cut)]).toEqual([kind, isNeeded]);
   },
 );
+
+const [FETCH, SAVE] = [call('GET /subscriptions/*', { to: 'billing', role: 'read' }), call('UPDATE teams')];
+const upgrade = updated('teams', { id: 1, plan: 'free' }, { plan: 'pro' });
+
+test.each([
+  ['copies the state of a provider that a write changes', 'billing', [FETCH, SAVE], [upgrade], null],
+  ['trusts its event', 'billing', [SAVE], [upgrade], 'repeated-write'],
+  ['asks a provider that no write changes', 'mail', [FETCH, SAVE], [upgrade], 'repeated-write'],
+  ['asks that provider, and adds its row again', 'billing', [FETCH, SAVE], [upgrade, receipt], 'repeated-write'],
+])('a late delivery that %s', (_, to, calls, rows, kind) => {
+  const notes = new Notes(
+    ['/hooks', '/plan'].map((path) => ({ request: `POST ${path}`, appended: [], hasIdentity: true })),
+  )
+    .learn(0, { rows, calls })
+    .learn(1, { rows: [], calls: [call('PUT /subscriptions/*', { to, write: 'idempotent' })] });
+  notes.record({ type: 'write-derived', atMs: 0, write: 2, of: 0, isLate: true });
+  expect(notes.experiments.judge(notes.run({ write: 2, sent: [2] }, { rows, calls })).kind).toBe(kind);
+});

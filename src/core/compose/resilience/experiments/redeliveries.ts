@@ -1,5 +1,6 @@
 /** A sender delivers a request with an identity again after a failure. After a success it need not. Pure. */
 import type { Action, Experiment } from '../recording/experiment-events.ts';
+import type { Judgement } from './judge.ts';
 import type { NormalOutcome } from './normal-outcome.ts';
 import { isFaulted } from './points.ts';
 
@@ -20,3 +21,16 @@ export const needsOtherDeliveries = ({ action, sent, responses: [first], isInFor
 /** Whether it has failed and was not delivered again, so that its outcome is not final. */
 export const awaitsRedelivery = ({ action, sent, responses: [first] }: Experiment): boolean =>
   sent.length === 1 && !first?.isAcknowledged && !action?.isUnavailable;
+
+/**
+ * A receiver may ask its provider for the present state, in place of trusting the event. No restore reaches that provider, so if
+ * one of the writes changes it, a late delivery copies what another experiment has left there. Added rows still count.
+ */
+export function withoutRefetched(normals: readonly NormalOutcome[], { calls }: Experiment, late: Judgement): Judgement {
+  const changed = new Set(normals.flatMap(({ counted }) => counted.map(({ to }) => to)));
+  const asksProvider = calls.some(({ role, to }) => role === 'read' && changed.has(to));
+  const isCopy = late.differences.every((one) => one.op === 'update' && one.seen?.by === undefined);
+  return asksProvider && isCopy
+    ? { kind: null, differences: [], remarks: [...late.differences, ...late.remarks] }
+    : late;
+}

@@ -103,3 +103,15 @@ test.each([
   const cut = notes.run({ write: 0, sent: [0], action }, { ...seen, statuses: [status] });
   expect(notes.experiments.causesOf(cut)[0]?.trigger).toBe(trigger);
 });
+
+test.each([
+  ['has both in another order', { top: 'Benches', next: 'Pond' }, []],
+  ['lacks the second', { top: 'Benches', next: null }, ['top']],
+])('the stale fields of a list that %s', (_, seen, stale) => {
+  const [notes, empty] = [learned(), { top: null, next: null }];
+  const plan = { write: 0, sent: [0, 0] };
+  notes.run({ write: 0, sent: [0], action: at('read-around', set) }, showing(empty, { top: 'Benches' }));
+  notes.run({ ...plan, action: at('read-around', set) }, showing(empty, { top: 'Pond', next: 'Benches' }));
+  const race = notes.run({ ...plan, action: at('write-during', set) }, showing(empty, seen));
+  expect(notes.experiments.judge(race).differences.map(({ column }) => column)).toEqual(stale);
+});

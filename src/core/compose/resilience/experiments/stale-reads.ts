@@ -76,6 +76,18 @@ export function judgeInvalidation(
   return { ...judgement, kind: 'lost-work', trigger: 'left-entry', remarks };
 }
 
+/** A list has the entries of two writes in the order of their commits or their jobs. A text that has only changed places is not stale. */
+const withoutReordered = (fields: readonly Difference[]): Difference[] =>
+  fields.filter(
+    (one) =>
+      one.op !== 'update' ||
+      one.expected?.by !== undefined ||
+      !fields.some(
+        (other) =>
+          other.op === 'update' && placeOf(other) === placeOf(one) && other.seen && other.seen.to === one.expected?.to,
+      ),
+  );
+
 /**
  * A field is stale if the rows are those of both writes `inTurn`, and it still shows what the first write leaves `alone`. Other
  * rows mean another order, or a race that `twice` reports.
@@ -93,7 +105,7 @@ export function judgeOvertaken(
       ({ store, op }) => op === 'update' && !normal.setting.keyStores.includes(store),
     )
       ? []
-      : differencesOf(reference.shown ?? [], shown).filter((one) => !hasField(moved, one)),
+      : withoutReordered(differencesOf(reference.shown ?? [], shown)).filter((one) => !hasField(moved, one)),
   );
   return judgeStale(stale, inTurn, experiment);
 }
