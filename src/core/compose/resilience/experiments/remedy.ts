@@ -153,7 +153,8 @@ export function remedyOf(experiments: Experiments, experiment: Experiment, sight
   if (new Set(writers.map(({ from }) => from)).size > 1) return 'outbox';
   // What its job does in other services follows from the request's rows.
   const targets = unitsOf(normal).flatMap((unit) => (!unit.last.isJob && matters(normal, unit) ? unit.last.to : []));
-  if (skipped.length > 0 && writers.length > 0 && new Set(targets).size === 1) return 'transaction';
+  if (skipped.some(({ to }) => to === targets[0]) && writers.length > 0 && new Set(targets).size === 1)
+    return 'transaction';
   const isElsewhere = new Set([...differences, ...normal.effect].map(({ store }) => store)).size > 1;
   const isCutDatabase = ({ store }: { store: string }): boolean =>
     store === action?.point.to && !normal.isUnreadable(store) && !normal.setting.keyStores.includes(store);

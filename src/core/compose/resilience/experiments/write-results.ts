@@ -228,7 +228,9 @@ function whenOf(experiments: Experiments, { write, action, sent }: Experiment): 
 /** What a failed request has left. If that is only some columns, such as a counter, their table would not show the damage. */
 function keptIn(normal: NormalOutcome, { changes }: Experiment, wrong: readonly string[]): string[] {
   const left = normal.compared(changes).filter((row) => !normal.isInQueue(row));
-  const [intact, usual] = [changesOf(normal).filter((place) => !wrong.includes(place)), scopeOf(normal.effect)];
+  // A queue is listed by its store alone.
+  const isIntact = (place: string): boolean => !wrong.some((one) => one === place || one.startsWith(`${place}: `));
+  const [intact, usual] = [changesOf(normal).filter(isIntact), scopeOf(normal.effect)];
   if (left.some(({ op }) => op !== 'update')) return intact;
   const columns = [...scopeOf(left)];
   return [

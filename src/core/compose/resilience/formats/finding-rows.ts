@@ -81,8 +81,17 @@ function settingText(advice: ServiceSetting, { isVerbose, isBrief }: RowOptions)
   return `${program} in ${services.join(', ')}: \`${setting}\`${remark ? ` (${remark})` : ''}.${isVerbose ? ` See ${docs}` : ''}`;
 }
 
-/** Only the user knows whether a place is a mere log. That is no option if all places are wrong. */
-export function ignoreOffer({ weaknesses, writes }: Finding): string[] {
+/** Only the user knows whether a place is a mere log, or a POST a mere question. That is no option if all places are wrong. */
+export function ignoreOffer({ kind, weaknesses, writes }: Finding): string[] {
+  if (
+    writes &&
+    kind === 'repeated-write' &&
+    writes.differences.every(({ op, table }) => op === 'call' && table.startsWith('POST /'))
+  )
+    return ignoreOptions(
+      writes.differences.map(({ table }) => table),
+      'that call only computes a result',
+    );
   if (writes) return writes.isShared ? ignoreOptions(writes.places.map((place) => place.replace(/^[^:]*: /, ''))) : [];
   const { destinations = [], totals = [] } = weaknesses[0]?.proof ?? {};
   const all = [...destinations, ...totals];
@@ -92,11 +101,11 @@ export function ignoreOffer({ weaknesses, writes }: Finding): string[] {
   return hasOther ? ignoreOptions(wrong.map(({ name }) => name)) : [];
 }
 
-function ignoreOptions(names: readonly string[]): string[] {
+function ignoreOptions(names: readonly string[], condition = 'that data is expendable'): string[] {
   // A name comes from the store, and must not reach a shell with special characters.
-  if (names.length === 0 || names.some((name) => /[^\w.:* -]/.test(name))) return [];
+  if (names.length === 0 || names.some((name) => /[^\w.:*/ -]/.test(name))) return [];
   const options = names.map((name) => `--ignore-destination ${/^[\w.]+$/.test(name) ? name : `"${name}"`}`);
-  return [`If that data is expendable: ${options.join(' ')}`];
+  return [`If ${condition}: ${options.join(' ')}`];
 }
 
 /** The options that repeat what led to these findings. Double quotes work in every shell. */
