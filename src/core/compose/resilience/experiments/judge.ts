@@ -166,9 +166,8 @@ export function judgeSingle(normal: NormalOutcome, experiment: Experiment): Judg
   );
   if (surplus.length > 0)
     return { kind: 'repeated-write', ...split([...differences, ...remarks], (one) => surplus.includes(one)) };
-  if (differences.length === 0) return { kind: null, differences: [], remarks };
-  if (isOnlyUnfinished(normal, unserved, { differences, remarks }))
-    return { kind: null, differences: [], remarks: [...differences, ...remarks] };
+  const excused: Judgement = { kind: null, differences: [], remarks: [...differences, ...remarks] };
+  if (differences.length === 0 || isOnlyUnfinished(normal, unserved, { differences, remarks })) return excused;
   // A session that begins with the request is no part of what the request was sent for.
   const sessions = new Set(expected.changes.filter(({ isSession }) => isSession).map(placeOf));
   const kept = seen.changes.filter(
@@ -191,8 +190,7 @@ export function judgeSingle(normal: NormalOutcome, experiment: Experiment): Judg
     };
   }
   // Its token would not have arrived either. A link that has been used up for it is lost, though.
-  if (differences.every((one) => sessions.has(placeOf(one))) && kept.every(({ op }) => op === 'insert'))
-    return { kind: null, differences: [], remarks: [...differences, ...remarks] };
+  if (differences.every((one) => sessions.has(placeOf(one))) && kept.every(({ op }) => op === 'insert')) return excused;
   // A row in another state than usual, such as an unpaid order, records the failure honestly.
   const isHonest = differences.some(isOtherState) && !keepsAmount(experiment, unserved, kept, differences);
   const isClean = kept.every((change) => isWithdrawn(change, expected.changes));

@@ -130,7 +130,7 @@ function mayHaveDeferred(normal: NormalOutcome, { responses, calls }: Experiment
     calls.some((call) => call.to === store && isWrite(call) && !call.isJob && !usual.has(callKey(call)));
   const isSign = (one: Difference): boolean =>
     isOtherState(one) ||
-    (one.op === 'insert' && (one.type === 'extra' || (one.type === 'value' && one.seen?.isEmpty === true))) ||
+    (one.op === 'insert' && (one.type === 'extra' || (one.column !== undefined && one.seen?.isEmpty === true))) ||
     (one.op === 'update' && one.type === 'extra' && one.seen?.isLabel === true);
   return (
     responses[0]?.isAcknowledged === true &&
