@@ -1,0 +1,2 @@
+<?php
+return ['defaults' => ['guard' => 'api'], 'guards' => ['api' => ['driver' => 'access-token']]];

@@ -1,0 +1,3 @@
+require_relative 'app'
+require_relative 'schema'
+run Rails.application
