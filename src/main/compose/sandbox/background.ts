@@ -3,6 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { callKey, isWrite } from '#core/compose/resilience/experiments/normal-outcome.ts';
 import { POLL_PERIOD_MS } from '#core/compose/resilience/experiments/patience.ts';
 import {
+  jobWritesIn,
   lateWritesIn,
   SLOW_PERIOD_MS,
   slowlyPolled,
@@ -51,8 +52,8 @@ export async function watchPolls(
   if (slowPolls().size > 0) idle = idle.concat(await watch(watcher, SLOW_PERIOD_MS));
   for (const one of idle) smoke.push(one);
   const slow = slowPolls();
-  const writes = lateWritesIn(setting, smoke, new Set([...gates.background, ...slow.keys()]));
-  return { polls, late: { polls: slow, writes, jobs: smoke.filter(({ call }) => call.isJob) } };
+  const known = new Set([...gates.background, ...slow.keys()]);
+  return { polls, late: { polls: slow, writes: lateWritesIn(setting, smoke, known), jobs: jobWritesIn(smoke, known) } };
 }
 
 /** Once a loop that is slower than the usual polls has fallen into a write's repeats. */

@@ -5,6 +5,7 @@ import {
   feeds,
   hasJobWrites,
   hasMovedOn,
+  jobWritesIn,
   lateWritesIn,
   overdueIn,
   slowlyPolled,
@@ -80,4 +81,11 @@ test('a job that the smoke test has waited for is overdue until its repeat makes
   const repeatWith = (...calls: (typeof remind)[]) => new Notes([]).run({ write: 0, sent: [0] }, { rows: [], calls });
   expect(overdueIn(jobs, 0, 3_000, repeatWith())).toEqual(jobs.slice(0, 1));
   expect(overdueIn(jobs, 0, 3_000, repeatWith(remind))).toEqual([]);
+});
+
+test('a repeat awaits the writes of a job, but neither its reads nor a poll', () => {
+  const [mail, poll] = [job('POST /mails', 'mailer'), job('LPOP', 'redis')];
+  const calls = [call('INSERT notes'), { ...job('SELECT notes'), role: 'read' as const }, poll, mail];
+  const smoke = calls.map((one) => ({ call: one, atMs: 1 }));
+  expect(jobWritesIn(smoke, new Set([callKey(poll)]))).toEqual([{ call: mail, atMs: 1 }]);
 });

@@ -68,6 +68,10 @@ export function lateWritesIn(
   });
 }
 
+/** The writes of the smoke test's jobs. Polls and reads go on after any request, so a repeat does not wait for them. */
+export const jobWritesIn = (smoke: readonly TimedCall[], polls: ReadonlySet<string>): TimedCall[] =>
+  smoke.filter(({ call }) => call.isJob && isWrite(call) && !polls.has(callKey(call)));
+
 export const mayFollow = (sentMs: number, { atMs }: TimedCall): boolean =>
   atMs > sentMs && atMs <= sentMs + LATE_MS_MAX;
 
