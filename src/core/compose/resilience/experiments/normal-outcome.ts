@@ -230,13 +230,10 @@ export class NormalOutcome {
       // A worker may take what an earlier write has left in its queue.
       if (this.#isLeftOut(change) || (op === 'delete' && this.isQueue(store))) return [];
       if (op !== 'update' && this.#background.has(backgroundKey(change))) return [];
-      const cells = Object.entries(change.cells).filter(
-        ([column]) =>
-          ![this.#volatile, volatile].some((columns) => columns.has(columnOf(change, column))) &&
-          !this.#background.has(backgroundKey(change, column)),
-      );
-      const left = cells.flatMap(([name, cell]): [string, ChangedCell][] => {
-        const stamped = this.#stamps.compared(columnOf(change, name), cell);
+      const left = Object.entries(change.cells).flatMap(([name, cell]): [string, ChangedCell][] => {
+        const column = columnOf(change, name);
+        if (this.#volatile.has(column) || volatile.has(column)) return [];
+        const stamped = !this.#background.has(backgroundKey(change, name)) && this.#stamps.compared(column, cell);
         return stamped ? [[name, stamped]] : [];
       });
       return op === 'update' && left.length === 0 ? [] : { ...change, cells: Object.fromEntries(left) };

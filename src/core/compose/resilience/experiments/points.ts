@@ -37,7 +37,7 @@ export function at(normal: NormalOutcome, type: Action['type'], call: UsualCall)
 }
 
 export const isFaulted = ({ action }: Pick<ExperimentPlan, 'action'>, call: UsualCall): boolean =>
-  action !== undefined && pointKey(call) === pointKey(action.point);
+  action?.point.nth === call.nth && callKey(call) === callKey(action.point);
 
 export const isTried = ({ nth }: UsualCall): boolean => nth < LOOP_ITEMS_MAX;
 

@@ -254,7 +254,8 @@ const longestWaitMs = (experiments: Experiments, { write, waitedMs }: Experiment
     waitedMs,
     ...experiments
       .from(write)
-      .filter((one) => one.action && experiments.causesOf(one).some((other) => isSameCause(cause, other, false)))
+      .filter((one) => one.action && one.waitedMs > waitedMs)
+      .filter((one) => experiments.causesOf(one).some((other) => isSameCause(cause, other, false)))
       .map((one) => one.waitedMs),
   );
 
