@@ -45,6 +45,11 @@ export const depotRoutes = {
       await run('update depot_rates set credit = credit + 50');
       return [200];
     }),
+  'POST /depot/hooks/scans'({ eventId }) {
+    const store = () => sql('insert into depot_scans values ($1) on conflict do nothing', eventId);
+    setTimeout(() => store().catch((error) => (isFixed ? store() : console.error(error))), 200);
+    return [202];
+  },
   'GET /depot/credit': async () => [200, await first(sql('select credit from depot_rates'))],
   async 'GET /depot/rate'() {
     const known = await redis.get('rate').catch(console.error);

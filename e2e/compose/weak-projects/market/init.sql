@@ -189,3 +189,4 @@ insert into depot_yards default values;
 create table depot_bookings (id serial primary key, bay int);
 create table depot_rates (id serial primary key, rate int default 10, credit int default 0);
 insert into depot_rates default values;
+create table depot_scans (id text primary key);

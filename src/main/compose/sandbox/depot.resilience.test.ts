@@ -1,4 +1,4 @@
-/** Numbers that may have gaps beside counts that may not, a failed invalidation, and a webhook that no repeat brings back. */
+/** Numbers that may have gaps beside counts that may not, a failed invalidation, a webhook that no repeat brings back, and one that loses its job. */
 import { expect, test, vi } from 'vitest';
 import { RUN_LIMIT_MS } from '../resilience/weak-project.testing.ts';
 import { checksIn, openMarket } from './market.testing.ts';
@@ -7,6 +7,7 @@ const CHECKS = [
   'POST /depot/invoices twice',
   'POST /depot/reviews cut',
   'POST /depot/bays cut',
+  'POST /depot/hooks/* cut',
   'PUT /depot/rate cut',
   'POST /depot/hooks cut',
   'POST /depot/hooks twice',
