@@ -15,7 +15,7 @@ import { withFixes } from '../result/comparison.ts';
 import { headlineOf } from '../result/coverage.ts';
 import { findingsOf } from '../result/findings.ts';
 import type { ResilienceReport } from '../result/report.ts';
-import { findingRows } from './finding-rows.ts';
+import { findingRows, ignoreOffer } from './finding-rows.ts';
 import { reportHtml } from './report-html.ts';
 import { reportJson } from './report-json.ts';
 import { reportJunit } from './report-junit.ts';
@@ -106,6 +106,20 @@ test('one cause is one finding, and a shared log comes last', () => {
   expect(reportText(reportOf({ losesFeed: true }), { width: 200, command: 'orrery' })).toContain(
     `--ignore-destination feed\n   Check: orrery --write "${REQUESTS[0]}" --write "${REQUESTS[1]}" --faults cut`,
   );
+});
+
+test.each([
+  ['POST /render', ['If that call only computes a result: --ignore-destination "POST /render"']],
+  ['POST /render;id', []],
+  ['message', []],
+])('the finding of a repeated %s says how to leave it out, if it may only compute', (command, expected) => {
+  const [outside, insert] = [call(command, { to: 'pdf', write: 'once' }), call('INSERT exports')];
+  const [plain, rows] = [{ write: 0, sent: [0] }, [inserted('exports', { id: 1 })]];
+  const notes = new Notes([{ request: 'POST /exports', appended: [] }]).learn(0, { rows, calls: [outside, insert] });
+  const repeated = { rows, calls: [outside, outside, insert] };
+  for (const _ of [1, 2]) notes.run({ ...plain, action: at('cut-after', outside) }, repeated);
+  notes.run(plain, { rows, calls: [outside, insert] });
+  expect(findingsOf(replay(notes.events)).map(ignoreOffer)).toEqual([expected]);
 });
 
 test.each([
