@@ -89,3 +89,28 @@ test.each([
     }),
   );
 });
+
+test.each([1, 57])(
+  'order %i, which a failed request takes back, is no counter although the next has another id',
+  (id) => {
+    const [order, line] = [call('INSERT orders'), call('INSERT lines')];
+    const rows = (key: number) => [
+      inserted('orders', { id: key, version: 1 }),
+      inserted('lines', { id: 9, order: key }),
+    ];
+    const notes = new Notes([{ request: 'POST /orders', appended: [] }]).learn(0, {
+      rows: rows(id),
+      calls: [order, line],
+    });
+    const unserved = { ...line, isUnserved: true as const };
+    notes.run(
+      { write: 0, sent: [0, 0], action: gapProbeOf(notes.experiments.normalOf(0)) },
+      { rows: rows(id + 1), statuses: [500, 200], calls: [order, unserved, call('DELETE orders'), order, line] },
+    );
+    const killed = notes.run(
+      { write: 0, sent: [0], action: at('kill', line) },
+      { rows: rows(id).slice(0, 1), statuses: [502], calls: [order, unserved] },
+    );
+    expect(notes.experiments.judge(killed).kind).toBe('partial-write');
+  },
+);

@@ -54,7 +54,8 @@ export function sequenceOf(normal: NormalOutcome, probe: Experiment | undefined)
   const row = normal.effect.find(
     (one) => one.op === 'insert' && placeOf(one) !== placeOf(counter) && movedIn(one).length > 0,
   );
-  if (!row || movedIn(counter).length === 0) return null;
+  // A row that the failed request has taken back differs too, but only in ids.
+  if (!row || !movedIn(counter).some((name) => counter.cells[name]?.isNext)) return null;
   return { counter, numbered: placeOf(row), columns: movedIn(row).map((name) => columnOf(row, name)) };
 }
 
