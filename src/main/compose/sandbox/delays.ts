@@ -11,16 +11,20 @@ const LEASE_MS = 120_000;
 /** `peers` are containers too. */
 export type Link = { node: string; direction: TapFault['direction']; peers: readonly string[] };
 
-/** The fault goes straight to the taps, because `faults.inject` waits seconds for traffic by which to measure it. */
+/**
+ * The fault goes straight to the taps, because `faults.inject` waits seconds for traffic by which to measure it.
+ * `work` is told whether every link is delayed.
+ */
 export async function withDelay<Result>(
   session: ProjectSession,
   links: readonly Link[],
   delayMs: number,
-  work: () => Promise<Result>,
+  work: (isComplete: boolean) => Promise<Result>,
 ): Promise<Result> {
   const id = `sandbox-delay-${randomUUID()}`;
   const effects = [{ kind: 'delay', delayMs, jitterMs: 0 } as const];
   const delayed: Tap[] = [];
+  let applied = 0;
   const apply = async ({ node, direction, peers }: Link): Promise<void> => {
     const tap = await session.taps.tapOf(node);
     if (tap === null && session.find(node)?.state !== 'running') return;
@@ -28,6 +32,7 @@ export async function withDelay<Result>(
     const addresses = peers.flatMap((peer) => session.find(peer)?.addresses ?? []);
     delayed.push(tap);
     await tap.apply({ id, direction, peers: addresses, effects, forMs: LEASE_MS });
+    applied += 1;
   };
   try {
     // An earlier fault may have crashed a worker, which then has no traffic to delay.
@@ -35,7 +40,7 @@ export async function withDelay<Result>(
       await apply(link).catch((error: unknown) => {
         if (toOrreryError(error).code !== 'container-gone') throw error;
       });
-    return await work();
+    return await work(applied === links.length);
   } finally {
     await Promise.allSettled(delayed.map((tap) => tap.heal(id)));
   }

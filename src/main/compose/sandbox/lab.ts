@@ -240,9 +240,10 @@ class Trial {
   }
 
   #sendUnderLag(replica: string): Promise<Response> {
-    return this.#bench.gates.replication.delay(replica, this.#timing.lagMs, async () => {
+    return this.#bench.gates.replication.delay(replica, this.#timing.lagMs, async (isComplete) => {
       const response = await this.#send(this.#plan.write);
       await untilQuiet(this.#bench, this.#timing.jobsMs);
+      this.#isInForce &&= isComplete;
       return response;
     });
   }

@@ -26,7 +26,7 @@ export class Replication {
   }
 
   /** Runs `work` while the replicas of the store that `service` belongs to get its data late. */
-  delay<Result>(service: string, delayMs: number, work: () => Promise<Result>): Promise<Result> {
+  delay<Result>(service: string, delayMs: number, work: (isComplete: boolean) => Promise<Result>): Promise<Result> {
     const nodes = this.#members.find((all) => all.some((node) => this.#serviceOf(node) === service)) ?? [];
     const links = nodes
       .slice(1)
