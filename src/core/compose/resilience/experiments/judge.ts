@@ -45,6 +45,9 @@ export type Judgement = {
   doubt?: ResilienceMessage;
 };
 
+/** A sum of decimal numbers is not exact. */
+const TOLERANCE = 1e-6;
+
 /** What an experiment did: its compared changes, and how often each unreadable service has served each write. */
 type Outcome = { changes: Change[]; served: Map<string, { store: string; table: string; count: number }> };
 
@@ -104,8 +107,28 @@ export const isSurplus = (difference: Difference): boolean =>
 export const mayDifferByChance = ({ differences }: Judgement): boolean =>
   differences.length > 0 && differences.every(({ op, type }) => op === 'insert' && type === 'value');
 
-/** Whether two writes have only moved the same number. */
-const isSum = (difference: Difference): boolean => difference.op === 'update' && difference.seen?.by !== undefined;
+/** What two writes change if neither affects the other. A row that both update shows as one change. */
+function sumOf(first: readonly Change[], second: readonly Change[]): Change[] {
+  const isSameRow = (a: Change, b: Change): boolean =>
+    a.op === 'update' && b.op === 'update' && placeOf(a) === placeOf(b) && a.key === b.key;
+  const merged = second.map((row) => {
+    const cells = { ...first.find((one) => isSameRow(one, row))?.cells };
+    for (const [name, cell] of Object.entries(row.cells)) {
+      const earlier = cells[name]?.by;
+      // No recorded value stands for the sum, so only its amount can match.
+      cells[name] = earlier && cell.by ? { to: NaN, by: earlier + cell.by } : cell;
+    }
+    return { ...row, cells };
+  });
+  return [...first.filter((one) => !second.some((row) => isSameRow(one, row))), ...merged];
+}
+
+/** Whether a number has moved by the expected amount, or a new row only has the next number, such as `ORD-0042`. */
+function addsUp(one: Difference): boolean {
+  if (one.column === undefined || !one.expected || !one.seen) return false;
+  if (one.op === 'insert') return Boolean(one.expected.isNumbered && one.seen.isNumbered) && !isOtherState(one);
+  return Math.abs((one.seen.by ?? NaN) - (one.expected.by ?? NaN)) < TOLERANCE;
+}
 
 const isOneMore = (call: UsualCall | undefined, difference: Difference): boolean =>
   difference.op === 'call' &&
@@ -254,7 +277,7 @@ export function judgeRace(
     [one.expected ?? one.seen].some((cell) => cell?.isTime && !cell.wasNull && typeof cell.outline !== 'object') &&
     normals.every(({ effect }) => effect.every(({ table }) => table !== one.table));
   const nothing = { ...experiment, sent: [], changes: [], calls: [] };
-  const alone = experiment.sent.map((write) =>
+  const [first = [], second = []] = experiment.sent.map((write) =>
     references
       .filter(({ sent }) => String(sent) === String(write))
       .slice(0, 1)
@@ -262,9 +285,10 @@ export function judgeRace(
   );
   const exceedsLimit = (reference: Experiment): boolean =>
     (isSingleUse && acknowledged.length > acknowledgedIn(reference).length) ||
-    (isLast && acknowledged.length > 1 && differencesOf(alone.flat(), outcomeIn(reference).changes).every(isSum));
-  const deleteOneRecord =
-    areDeletions && differencesOf(alone[0] ?? [], alone[1] ?? []).every(({ type }) => type === 'value');
+    (isLast &&
+      acknowledged.length > 1 &&
+      differencesOf(sumOf(first, second), outcomeIn(reference).changes).every(addsUp));
+  const deleteOneRecord = areDeletions && differencesOf(first, second).every(({ type }) => type === 'value');
   const accepts = (reference: Experiment): boolean =>
     acknowledged.every((write) => acknowledgedIn(reference).some((one) => one === write || deleteOneRecord));
   const results = [...references, nothing]
