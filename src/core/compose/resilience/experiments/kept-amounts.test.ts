@@ -14,6 +14,9 @@ describe.each([
     ['gives up, and gives the amount back', [DEBIT], failed, [], null],
     ['gives up, and keeps the amount', [DEBIT], failed, [DEBIT], 'partial-write'],
     ['has made half of a transfer', [DEBIT, CREDIT], open, [DEBIT], 'partial-write'],
+    ['has made half of a transfer with a fee', [DEBIT, wallet(2, 6)], open, [DEBIT], 'partial-write'],
+    ['gives up, and keeps a credit', [CREDIT], failed, [CREDIT], 'partial-write'],
+    ['gives up, and has counted its attempt', [wallet(2, 1)], failed, [wallet(2, 1)], null],
     ['has made all of a transfer', [DEBIT, CREDIT], open, [DEBIT, CREDIT], null],
   ])('a failed request that %s', (_, usual, status, kept, kind) => {
     const notes = new Notes([{ request: 'POST /', appended: [] }]);
@@ -37,4 +40,18 @@ test.each([
   const seen = { rows: rowsIn('open'), calls: [BEGIN, { ...handover, isUnserved: true as const }], statuses: [500] };
   const cut = notes.run({ write: 0, sent: [0], action: at('cut-before', handover) }, seen);
   expect(notes.experiments.judge(cut).kind).toBe(kind);
+});
+
+test('a failed request may give two reservations back, and so raise each version twice', () => {
+  const products = (changed: object) =>
+    [1, 2].map((id) => updated('products', { id, stock: 5, version: 1 }, { version: 3, ...changed }));
+  const updates = Array.from({ length: 4 }, () => call('UPDATE products'));
+  const notes = new Notes([{ request: 'POST /', appended: [] }]).learn(0, {
+    rows: [...products({ stock: 4 }), inserted('orders', { id: 1, status: 'done' })],
+    calls: [BEGIN, ...updates, END],
+  });
+  const rows = [...products({}), inserted('orders', { id: 1, status: 'failed' })];
+  const calls = [BEGIN, { ...END, isUnserved: true as const }, ...updates, END];
+  const cut = notes.run({ write: 0, sent: [0], action: at('cut-before', END) }, { rows, calls, statuses: [500] });
+  expect(notes.experiments.judge(cut).kind).toBeNull();
 });

@@ -6,7 +6,7 @@ import { isWrite, type UsualCall } from './normal-outcome.ts';
 import { callsAfterFault } from './points.ts';
 
 /**
- * Whether the failed request has `kept` one half of a transfer, or has given up after its fault and left a number lowered.
+ * Whether the failed request has `kept` one half of a transfer, or has given up after its fault and left an amount moved.
  * An order that stays in its first state may hold a reservation, unless only a job moves it on, and that job was never queued.
  */
 export function keepsAmount(
@@ -22,19 +22,25 @@ export function keepsAmount(
   const { job = [], request = [] } = Object.groupBy(unserved, ({ isJob }) => (isJob ? 'job' : 'request'));
   const movesOn = (call: UsualCall): boolean => records.includes(placeUsedBy(call));
   const hasLostJob = job.some(movesOn) && request.length > 0 && !request.some((call) => call.isHttp || movesOn(call));
-  const lacks = (column: string, by: number): boolean =>
+  // A fee or an exchange rate makes the two halves unequal.
+  const lacksOtherHalf = (column: string, by: number): boolean =>
     differences.some(
       (one) =>
         one.op === 'update' &&
         one.type === 'missing' &&
         columnOf(one, one.column) === column &&
-        one.expected?.by === by,
+        (one.expected?.by ?? 0) * by < 0,
     );
+  // A version, or a count of attempts, rises by at most one with each write.
+  const stepsOf = (row: Change): number =>
+    Math.max(1, experiment.calls.filter((call) => isWrite(call) && placeUsedBy(call) === placeOf(row)).length);
   return kept
     .filter((row) => !records.includes(placeOf(row)))
     .some((row) =>
       Object.entries(row.cells).some(
-        ([name, { by = 0 }]) => ((hasGivenUp || hasLostJob) && by < 0) || lacks(columnOf(row, name), -by),
+        ([name, { by = 0, isTime }]) =>
+          ((hasGivenUp || hasLostJob) && (by < 0 || (by > stepsOf(row) && !isTime))) ||
+          lacksOtherHalf(columnOf(row, name), by),
       ),
     );
 }
