@@ -35,3 +35,16 @@ test.each([
   const again = notes.run({ write: 1, sent: [1] }, { rows: [moved('likes', 1), ...more] });
   expect(notes.experiments.judge(again).kind).toBe(kind);
 });
+
+test.each([
+  ['an audit trail', { action: 'tip' }, true],
+  ['a ledger', { cents: 30 }, false],
+])('a repeat credits its one tip again, and appends to %s that three writes share', (_, cells, isWrong) => {
+  const entry = (id: number) => inserted('entries', { id, ...cells });
+  const rows = [tip, moved('balance', 30), entry(80)];
+  const writes = ['a', 'b', 'c'].map((path) => ({ request: `POST /${path}`, appended: ['db: entries'] }));
+  const notes = new Notes(writes).learn(0, { rows });
+  const inTurn = notes.run({ write: 0, sent: [0, 0] }, { rows: [tip, moved('balance', 60), entry(80), entry(81)] });
+  const normal = notes.experiments.normalOf(0);
+  expect([countsAgain(normal, inTurn), countsAgain(normal, inTurn, rows)]).toEqual([true, isWrong]);
+});

@@ -4,6 +4,7 @@ import type { Change, Experiment } from '../recording/experiment-events.ts';
 import { columnOf, differencesOf, type Difference } from './differences.ts';
 import { placeOf } from './encode.ts';
 import { isSurplus, judgeLate, split, type Judgement } from './judge.ts';
+import { isShared } from './log-tables.ts';
 import type { NormalOutcome } from './normal-outcome.ts';
 import { isAmount } from './second-deletions.ts';
 import { holdsAmount } from './second-transitions.ts';
@@ -41,11 +42,13 @@ export function countsAgain(normal: NormalOutcome, inTurn: Experiment, rows?: re
     return counts.length > 0 && counts.every((name) => moved.some((one) => columnOf(one, one.column) === name));
   };
   const isSummed = (row: Change): boolean =>
-    more.every(({ op }) => op === 'update') &&
     moved.some(({ expected }) => {
-      const holds = (one: RowChange): boolean =>
-        placeOf(one) === placeOf(row) && holdsAmount(one.after ?? one.before, expected?.by ?? 0);
-      return isAmount(expected?.by) && (rows?.some(holds) ?? true);
+      const holds = (table: Change | Difference): boolean | undefined =>
+        rows?.some((one) => placeOf(one) === placeOf(table) && holdsAmount(one.after ?? one.before, expected?.by ?? 0));
+      // A ledger accounts for the second amount. A log without that amount does not.
+      const isLog = (one: Difference): boolean =>
+        one.op === 'insert' && isShared(normal.setting, placeOf(one)) && !holds(one);
+      return isAmount(expected?.by) && (holds(row) ?? true) && more.every((one) => one.op === 'update' || isLog(one));
     });
   return skippedRows(normal, more).some((row) => isCounted(row) || isSummed(row));
 }
