@@ -104,7 +104,7 @@ test.each([1, 57])(
     });
     const unserved = { ...line, isUnserved: true as const };
     notes.run(
-      { write: 0, sent: [0, 0], action: gapProbeOf(notes.experiments.normalOf(0)) },
+      { write: 0, sent: [0, 0], action: gapProbeOf(notes.experiments.normalOf(0))! },
       { rows: rows(id + 1), statuses: [500, 200], calls: [order, unserved, call('DELETE orders'), order, line] },
     );
     const killed = notes.run(
