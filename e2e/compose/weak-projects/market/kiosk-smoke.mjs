@@ -6,6 +6,7 @@ await send('POST', '/stamps', { cents: 85 });
 await send('PATCH', '/stall', { sign: 'Papers' });
 await send('DELETE', `/papers/${(await send('POST', '/papers')).id}`);
 await send('DELETE', '/poster');
+await send('DELETE', `/coats/${(await send('POST', '/coats')).id}`);
 await send('POST', '/purchase/callback');
 await send('GET', '/purchase/return');
 await send('POST', '/topups', { card: 'blue' });

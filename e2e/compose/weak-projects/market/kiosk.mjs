@@ -51,6 +51,17 @@ export const kioskRoutes = {
       await run('update walls set posters = posters - $1', isFixed ? rowCount : 1);
       return [200];
     }),
+  'POST /coats': () =>
+    transaction(async (run) => {
+      await run('update cloakrooms set hooks = hooks - 1');
+      return created(await first(run('insert into coats default values returning id')));
+    }),
+  'DELETE /coats/*': (_, id) =>
+    transaction(async (run) => {
+      const { rowCount } = await run('delete from coats where id = $1', id);
+      await run('update cloakrooms set hooks = hooks + $1', isFixed ? rowCount : 1);
+      return [200];
+    }),
   async 'POST /parcels'() {
     const reference = randomUUID();
     const store = () => add('insert into parcels (reference) values ($1)', reference);

@@ -36,6 +36,8 @@ export type Step = {
   records?: StoredRecords;
   /** The states that it gave to existing rows, and the numbers that it lowered. */
   transitions?: string[];
+  /** The columns of those numbers. */
+  lowered?: string[];
   /** The columns that it left as they were, in the rows that it updated. */
   keptColumns?: string[];
   /** The columns in which one value has replaced another, since the previous step. */
@@ -78,6 +80,14 @@ const rewrittenIn = (changes: RowChange[]): string[] =>
     Object.entries(change.before ?? {}).flatMap(([name, from]) => {
       const to = change.after?.[name] ?? null;
       return from !== null && to !== null && to !== from ? columnOf(change, name) : [];
+    }),
+  );
+
+const loweredIn = (changes: RowChange[]): string[] =>
+  changes.flatMap((change) =>
+    Object.entries(change.before ?? {}).flatMap(([name, from]) => {
+      const to = change.after?.[name];
+      return typeof from === 'number' && typeof to === 'number' && to < from ? columnOf(change, name) : [];
     }),
   );
 
@@ -256,7 +266,7 @@ export class Journey {
     [step.keptColumns, step.transitions] = [keptColumnsIn(changes), transitionsIn(changes)];
     step.rewritten = [...new Set([...(step.rewritten ?? []), ...rewrittenIn(changes)])];
     step.removed = step.changed.filter((place) => changes.every((row) => row.after === null || placeOf(row) !== place));
-    step.renewed = renewedIn(changes, tomorrow());
+    [step.renewed, step.lowered] = [renewedIn(changes, tomorrow()), loweredIn(changes)];
     const calls = this.calls.slice(earlierCalls).map(({ call }) => call);
     step.ownCalls = [...new Set(calls.filter(({ isJob }) => !isJob).map(callKey))].toSorted();
     step.jobTables = [...new Set(calls.filter(({ isJob }) => isJob).map(placeUsedBy))];

@@ -9,6 +9,7 @@ const CHECKS = [
   'PATCH /stall pair',
   'DELETE /papers/* twice',
   'DELETE /poster twice',
+  'DELETE /coats/* twice',
   'POST /purchase/callback pair',
   'POST /topups cut',
   'POST /regulars cut',

@@ -79,6 +79,7 @@ export async function runExperiments(
     ignored: [...(options.ignoredDestinations ?? [])],
     background: polls.map(({ from, to, port, name, command }) => ({ from, to, port, name, command })),
     renewed: renewedByFew(site.journey.steps),
+    lowered: distinct(site.journey.steps.flatMap(({ lowered = [] }) => lowered)),
     ...describeWrites(bench.writes),
   });
   for (const note of openingNotesOf(site)) record({ type: 'note', atMs: Date.now(), note });

@@ -24,6 +24,18 @@ test.each<[string, RowChange[], RowChange[], boolean]>([
 });
 
 test.each([
+  ['a seat that a booking has taken', ['db: topics.n'], 'repeated-write'],
+  ['a version', ['db: topics.seats'], null],
+])('a second DELETE that adds one to %s', (_, lowered, kind) => {
+  const notes = new Notes([{ request: 'DELETE /replies/*', appended: [] }], { lowered });
+  const normal = notes.learn(0, { rows: [reply, moved(1)] }).experiments.normalOf(0);
+  const inTurn = notes.run({ write: 0, sent: [0, 0] }, { rows: [reply, moved(2)] });
+  expect(deletesAgain(normal, inTurn)).toBe(kind !== null);
+  notes.record({ type: 'write-derived', atMs: 0, write: 1, of: 0, isLate: true });
+  expect(notes.experiments.judge(notes.run({ write: 1, sent: [1] }, { rows: [moved(1)] })).kind).toBe(kind);
+});
+
+test.each([
   ['DELETE /replies/*', -1, null],
   ['DELETE /replies/*', -2, 'race'],
   ['POST /vouchers/take', -1, 'race'],

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Notes, updated } from './experiments.testing.ts';
+import { inserted, Notes, updated } from './experiments.testing.ts';
 import { amountsMovedAgain, isDueOnce } from './second-transitions.ts';
 
 test.each([
@@ -19,4 +19,20 @@ test.each([
   const inTurn = notes.run({ write: 0, sent: [0, 0] }, { rows: after(2) });
   const moved = amountsMovedAgain(notes.experiments.normalOf(0), inTurn);
   expect(moved.map((one) => isDueOnce(one, after(1), body, '2027-01-03'))).toEqual([isWrong]);
+});
+
+test.each([
+  ['a seat that a booking has taken', ['db: shows.n'], false, true],
+  ['a version', [], false, false],
+  ['a count of unread messages, beside a further message', ['db: shows.n'], true, false],
+])('a repeat that adds one to %s', (_, lowered, addsRows, isWrong) => {
+  const after = (times: number) => [
+    updated('bookings', { id: 7, state: 'open' }, { state: 'closed' }),
+    updated('shows', { id: 1, n: 5 }, { n: 5 + times }),
+    ...Array.from({ length: addsRows ? times : 0 }, (_row, id) => inserted('messages', { id })),
+  ];
+  const notes = new Notes([{ request: 'POST /bookings/*/close', appended: [] }], { lowered });
+  const normal = notes.learn(0, { rows: after(1) }).experiments.normalOf(0);
+  const moved = amountsMovedAgain(normal, notes.run({ write: 0, sent: [0, 0] }, { rows: after(2) }));
+  expect(moved.some((one) => isDueOnce(one, after(1), '', '2027-01-03'))).toBe(isWrong);
 });

@@ -6,7 +6,7 @@ import { columnOf, differencesOf } from './differences.ts';
 import { placeOf } from './encode.ts';
 import { isSurplus } from './judge.ts';
 import type { NormalOutcome } from './normal-outcome.ts';
-import { isAmount } from './second-deletions.ts';
+import { isAmount, isGivenBack } from './second-deletions.ts';
 
 /** `records` are the tables whose rows have gone from one state to another. */
 type Moved = { column: string; by: number; records: string[] };
@@ -27,16 +27,21 @@ export function amountsMovedAgain(normal: NormalOutcome, inTurn: Experiment): Mo
     .filter((row) => row.op === 'update' && !more.some((one) => placeOf(one) === placeOf(row)))
     .flatMap((row) => Object.values(row.cells).flatMap(({ isLabel, wasNull }) => (isLabel ? { row, wasNull } : [])));
   const records = states.flatMap(({ row, wasNull }) => (wasNull ? [] : placeOf(row)));
+  // Beside a further row, such as a message, one more may be the count of those rows.
+  const addsNoRow = more.every(({ op }) => op === 'update');
   return more.flatMap((one) =>
-    states.length > 0 && one.op === 'update' && isSurplus(one) && isAmount(one.expected?.by)
+    states.length > 0 &&
+    one.op === 'update' &&
+    isSurplus(one) &&
+    (isAmount(one.expected?.by) || (addsNoRow && isGivenBack(normal, one)))
       ? { column: columnOf(one, one.column), by: one.expected?.by ?? 0, records }
       : [],
   );
 }
 
 /**
- * Whether the record itself holds the amount, which is then due only once. One that the `request` names may be an
- * instalment. A write that sets a date after `tomorrow` may buy another period.
+ * Whether the record itself holds the amount or gives one back, which is then due only once. An amount that the `request`
+ * names may be an instalment. A write that sets a date after `tomorrow` may buy another period.
  * `rows` are the changes of one write.
  */
 export function isDueOnce(
@@ -52,5 +57,7 @@ export function isDueOnce(
     ),
   );
   const named = request.match(/\b\d+(?:\.\d+)?\b/g) ?? [];
-  return !renews && !named.some((one) => isEqual(one, by)) && own.some(({ before }) => holdsAmount(before, by));
+  return (
+    !renews && !named.some((one) => isEqual(one, by)) && own.some(({ before }) => by === 1 || holdsAmount(before, by))
+  );
 }

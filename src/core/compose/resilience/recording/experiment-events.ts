@@ -210,6 +210,8 @@ export const sandboxFields = {
   rewritten: z.array(text).exactOptional(),
   /** The columns in which only a few writes, and no read, have replaced a secret or set a future date. */
   renewed: z.array(text).exactOptional(),
+  /** The columns whose number a request of the smoke test has lowered. */
+  lowered: z.array(text).exactOptional(),
   /** The write calls that are made without any request. Only those that were found later have a `command`. */
   background: z.array(z.object({ ...callName, command: text.nullable().exactOptional() })),
   writes: z.array(
