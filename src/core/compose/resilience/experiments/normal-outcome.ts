@@ -98,6 +98,8 @@ export class NormalOutcome {
   readonly #queues: Set<string>;
   /** What it keeps beside a queue's keys: data of its own, or what reads show of a key that expires. */
   readonly #besideQueue: Change[];
+  /** The keys that it deletes itself, if their store holds a queue. */
+  readonly #ownDeletions: Set<string>;
   readonly #isIgnored: ReturnType<typeof destinationFilter>;
 
   /** `idle` are the experiments that sent nothing, and `inTurn` sent the write twice. Later `repeats` reveal more of what varies, such as a minute. */
@@ -112,7 +114,7 @@ export class NormalOutcome {
     this.#background = new Set(idle.flatMap(({ changes }) => changes.flatMap(backgroundKeys)));
     this.#interchangeable = new Interchangeable(repeats.map(({ changes }) => changes));
     this.#outlined = new Set(volatileColumns(repeats.map(({ changes }) => this.#interchangeable.unnamed(changes))));
-    const [one = [], two = one, ...more] = repeats.map(({ changes }) => this.#generalized(changes));
+    const [one = [], two = one] = repeats.slice(0, 2).map(({ changes }) => this.#generalized(changes));
     const [polls, earlier] = [new Set(background.map(callKey)), new Set(numbered(first?.calls ?? []).map(pointKey))];
     const calls = numbered(second?.calls ?? []).filter(
       (call) => !isWrite(call) || (!polls.has(callKey(call)) && earlier.has(pointKey(call))),
@@ -132,17 +134,20 @@ export class NormalOutcome {
     this.unsteady = new Set([...counts.filter(({ store }) => !this.isQueue(store)).map(placeOf), ...foreign]);
     this.#leftOut = new Set([...counts.map(placeOf), ...foreign, ...(setting.shortLived ?? [])]);
     // A number that differs in a later repeat is evidence against that repeat, and stays compared.
-    const later = more.flatMap((changes) => differencesOf(one, changes).filter(isOtherText));
+    const later = repeats
+      .slice(2)
+      .filter((repeat) => this.#isComplete(repeat))
+      .flatMap(({ changes }) => differencesOf(one, this.#generalized(changes)).filter(isOtherText));
     this.#volatile = new Set([
       ...volatileColumns([one, two]),
       ...later.map((cell) => columnOf(cell, cell.column ?? '')),
     ]);
     this.#stamps = new Stamps(setting, [one, two], this.#volatile, this.calls);
     for (const column of this.#volatile) if (this.#stamps.has(column)) this.#volatile.delete(column);
+    const isOwn = (row: Change): boolean => isOwnKey(row, this.calls.filter(isWrite));
+    this.#ownDeletions = new Set(two.filter((row) => row.op === 'delete' && isOwn(row)).map(placeOf));
     this.effect = this.compared(two);
-    this.#besideQueue = this.effect.filter(
-      (row) => this.isQueue(row.store) && (second?.shown || isOwnKey(row, this.calls.filter(isWrite))),
-    );
+    this.#besideQueue = this.effect.filter((row) => this.isQueue(row.store) && (second?.shown || isOwn(row)));
     const doubled = differencesOf(this.effect, this.compared(inTurn?.changes ?? two));
     const grown = new Set(doubled.filter(({ column }) => column === undefined).map(placeOf));
     this.counters = new Set(
@@ -207,6 +212,15 @@ export class NormalOutcome {
     return transientPlacesOf(this.calls).flatMap((place) => (this.#isLeftOut(place) ? [] : placeOf(place)));
   }
 
+  /** A repeat that fails, or lacks its job, may still suffer from an earlier fault. Its values do not show what varies by itself. */
+  #isComplete({ responses, calls }: Experiment): boolean {
+    const served = new Set(numbered(calls.filter(({ isUnserved }) => !isUnserved)).map(pointKey));
+    return (
+      responses.every(({ isAcknowledged }) => isAcknowledged) &&
+      this.calls.every((call) => !isWrite(call) || this.mayExpire(call) || served.has(pointKey(call)))
+    );
+  }
+
   #isLeftOut({ store, table }: Pick<Change, 'store' | 'table'>): boolean {
     const place = placeOf({ store, table });
     return this.#leftOut.has(place) || this.#isIgnored(place, { store, name: table, kind: 'table' });
@@ -228,7 +242,8 @@ export class NormalOutcome {
     return this.#generalized(changes).flatMap((change) => {
       const { store, op } = change;
       // A worker may take what an earlier write has left in its queue.
-      if (this.#isLeftOut(change) || (op === 'delete' && this.isQueue(store))) return [];
+      const isTaken = op === 'delete' && this.isQueue(store) && !this.#ownDeletions.has(placeOf(change));
+      if (this.#isLeftOut(change) || isTaken) return [];
       if (op !== 'update' && this.#background.has(backgroundKey(change))) return [];
       const left = Object.entries(change.cells).flatMap(([name, cell]): [string, ChangedCell][] => {
         const column = columnOf(change, name);

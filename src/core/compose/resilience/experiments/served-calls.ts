@@ -17,11 +17,13 @@ export function timesServed(
       ? Math.min(served.length, usual.length)
       : new Set(served.map(({ hash }, index) => hash ?? index)).size;
   const repeats = normals
-    .map((normal) => normal.repeats.map(({ calls }) => calls.find((call) => callKey(call) === callKey(first))))
-    .find((calls) => new Set(calls.map((call) => call?.hash)).size > 1);
+    .map((normal) =>
+      normal.repeats.flatMap(({ calls }) => calls.find((call) => callKey(call) === callKey(first)) ?? []),
+    )
+    .find((calls) => new Set(calls.map((call) => call.hash)).size > 1);
   if (repeats === undefined) return served.length;
   const newIdsOf = ({ issued = [] }: ExperimentCall): number[] =>
-    issued.filter((id) => !repeats.every((call) => call?.issued?.includes(id)));
+    issued.filter((id) => !repeats.every((call) => call.issued?.includes(id)));
   const isRecognized = (call: ExperimentCall, earlier: ExperimentCall): boolean => {
     const [ids, earlierIds] = [newIdsOf(call), newIdsOf(earlier)];
     const mayBeSame = ids.length === 0 || earlierIds.length === 0 || ids.some((id) => earlierIds.includes(id));
