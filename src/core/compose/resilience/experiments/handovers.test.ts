@@ -50,3 +50,19 @@ test.each<[string, ExperimentCall[], string[]]>([
   const left = withoutExpired(changes, calls, [sweep]);
   expect(left.map(({ op, table }) => `${op} ${table}`)).toEqual(kept);
 });
+
+test.each([
+  ['has worked in the plain repeats, and left that row', true, 'race'],
+  ['was too slow for the plain repeats', false, null],
+])('a worker deletes the new row after its own call has failed, and %s', (_, hasWorked, kind) => {
+  const charge = call('POST /charges', { from: sweep.from, to: 'pay', isJob: true, connection: 2 });
+  const normal = { rows: [hold(1)], calls: hasWorked ? [insert, charge] : [insert] };
+  const notes = new Notes(WRITES).learn(0, normal);
+  notes.run({ write: 0, sent: [0, 0] }, normal);
+  const race = notes.run({ write: 0, sent: [0, 0], action: at('hold', insert) }, { rows: [hold(1), hold(2)] });
+  notes.run(
+    { write: 0, sent: [0], action: at('cut-before', charge) },
+    { rows: [], calls: [insert, { ...charge, isUnserved: true }, sweep] },
+  );
+  expect(notes.experiments.judge(race).kind).toBe(kind);
+});

@@ -24,8 +24,17 @@ export function queuesIn(repeats: readonly Experiment[], { action, responses, ca
     (hasSucceeded || repeats.every((one) => one.calls.every((call) => callKey(call) !== callKey(insert))));
   const isHandedTo = (job: ExperimentCall, call: ExperimentCall): boolean =>
     isInsert(call) && call.from !== job.from && placeUsedBy(call) === placeUsedBy(job) && wasStored(call);
+  // A worker that normally leaves the row, and deletes it after a failure of its own, takes the write back.
+  const isCompensation = (job: ExperimentCall): boolean => {
+    const usual = repeats.flatMap((one) => one.calls.filter((call) => call.from === job.from && isWrite(call)));
+    return (
+      usual.length > 0 &&
+      !usual.some((call) => isDelete(call) && placeUsedBy(call) === placeUsedBy(job)) &&
+      calls.slice(0, calls.indexOf(job)).some(({ from, isUnserved }) => from === job.from && isUnserved)
+    );
+  };
   return calls
-    .filter((job) => job.isJob && isDelete(job) && calls.some((call) => isHandedTo(job, call)))
+    .filter((job) => job.isJob && isDelete(job) && !isCompensation(job) && calls.some((call) => isHandedTo(job, call)))
     .map(placeUsedBy)
     .filter((place) => hasLostRows(repeats, changes, place));
 }

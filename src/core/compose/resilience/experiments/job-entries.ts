@@ -1,6 +1,6 @@
 /** The ways in which a job's entry in its queue may differ, although the job's work is done. Pure. */
 import type { Difference } from './differences.ts';
-import { tableOf } from './encode.ts';
+import { placeUsedBy, tableOf } from './encode.ts';
 import { callKey, isWrite, type NormalOutcome, type UsualCall } from './normal-outcome.ts';
 import { hasJobs, isDelete, isInsert, isUpdatedByJob } from './points.ts';
 import { mayMoveJob } from './queue-keys.ts';
@@ -20,23 +20,23 @@ export function isMerged(normal: NormalOutcome, { op, type, seen, table }: Diffe
 export function isBypassed(normal: NormalOutcome, unserved: readonly UsualCall[], one: Difference): boolean {
   if (one.op !== 'insert' || one.expected !== 1 || one.seen !== 0) return false;
   const polls = new Set(normal.setting.background.map(callKey));
-  // A deletion that has left the row is a cleanup.
-  const isPolled = normal.repeats[0]?.calls.some(
-    (call) => polls.has(callKey(call)) && tableOf(call) === one.table && !isDelete(call),
-  );
   const work = normal.calls.filter((call) => call.isJob && call.write && tableOf(call) !== one.table);
+  // A deletion that has left the row is a cleanup, and so is the poll of a service that has no part in the job.
+  const isPolled = normal.repeats[0]?.calls.some(
+    (call) =>
+      polls.has(callKey(call)) &&
+      tableOf(call) === one.table &&
+      !isDelete(call) &&
+      work.some(({ from }) => from === call.from),
+  );
   const inserts = normal.calls.filter((call) => isInsert(call) && tableOf(call) === one.table);
   const isQueuedByRequest = inserts.length > 0 && inserts.every(({ isJob }) => !isJob);
+  const fillsOtherJobTable = (call: UsualCall): boolean =>
+    isInsert(call) && tableOf(call) !== one.table && normal.jobTables.has(placeUsedBy(call));
   const hasOtherQueue = normal.calls.some(
-    (call) => !call.isJob && (normal.isQueue(call.to) || normal.isUnreadable(call.to)),
+    (call) => !call.isJob && (normal.isQueue(call.to) || normal.isUnreadable(call.to) || fillsOtherJobTable(call)),
   );
-  return (
-    isQueuedByRequest &&
-    isPolled === true &&
-    !hasOtherQueue &&
-    work.length > 0 &&
-    work.every((call) => !unserved.includes(call))
-  );
+  return isQueuedByRequest && isPolled === true && !hasOtherQueue && work.every((call) => !unserved.includes(call));
 }
 
 /**
