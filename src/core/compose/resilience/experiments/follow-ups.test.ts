@@ -65,3 +65,19 @@ test.each([
   expect(mayCancel(notes.experiments.normalOf(0), notes.experiments.normalOf(1))).toBe(true);
   expect(notes.experiments.judge(race).kind).toBe(kind);
 });
+
+test.each([
+  ['overwrites the sum with its stale one', [], 90, 'race'],
+  ['does so beside the receipt of the top-up', [call('INSERT receipts', { from: 'worker', isJob: true })], 90, 'race'],
+  ['subtracts from the new sum', [], 140, null],
+  ['gives up', [], 150, null],
+  ['may have served both requests', [BUILD], 90, null],
+])('a top-up adds to a number while the job waits to lower it, and the job %s', (_, jobs, final, kind) => {
+  const credits = (to: number, from = 100) => [updated('sites', { id: 7, credits: from }, { credits: to })];
+  const notes = new Notes(WRITES)
+    .learn(0, { rows: credits(90), calls: [call('INSERT builds'), BUILD] })
+    .learn(1, { rows: credits(140, 90), calls: [call('UPDATE sites'), ...jobs] });
+  notes.run({ write: 0, sent: [0, 1] }, { rows: credits(140) });
+  const plan = { write: 0, sent: [0, 1], action: at('follow-up', BUILD) };
+  expect(notes.experiments.judge(notes.run(plan, { interim: credits(150), rows: credits(final) })).kind).toBe(kind);
+});

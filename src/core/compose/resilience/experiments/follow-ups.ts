@@ -91,10 +91,13 @@ export function judgeFollowUp(
   const wasRight = (difference: Difference): boolean => !early.some((one) => isAt(one, difference));
   const differsFrom = (some: Change[], difference: Difference): boolean =>
     differencesOf(compared(some), compared(changes)).some((one) => isAt(one, difference));
-  // A count of builds is rightly lower if one build serves both.
+  // A count of builds is rightly lower if one build serves both. That takes a job of the follow-up in the same table.
+  const mayBeShared = ({ table, column = '' }: Difference): boolean =>
+    later.effect.some(({ cells }) => cells[column]?.by !== undefined) &&
+    later.calls.some((call) => call.isJob && isWrite(call) && tableOf(call) === table);
   const isOutdated = (one: Difference): boolean =>
     (hasJobs(later) || (one.column !== undefined && !one.expected?.isLabel)) &&
-    later.effect.every(({ cells }) => cells[one.column ?? '']?.by === undefined) &&
+    !mayBeShared(one) &&
     differsFrom(interim ?? changes, one) &&
     !differsFrom(normal.effect, one);
   const judged = split(
