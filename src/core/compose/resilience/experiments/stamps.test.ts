@@ -117,3 +117,8 @@ test.each([
   notes.run({ write: 0, sent: [0, 0] }, seen(count));
   expect(notes.experiments.judge(notes.run(CUT, { rows: [used()], statuses: [500] })).kind).toBe(kind);
 });
+
+test('a hash is renewed also if it begins with its scheme in braces, as in Spring Security', () => {
+  const after = { hash: `{bcrypt}${secret()}` };
+  expect(renewedIn([updated('users', { id: 1, hash: '' }, after)], '2026-01-02')).toEqual(['db: users.hash']);
+});

@@ -5,8 +5,8 @@ import type { Change, ChangedCell, ExperimentCall } from '../recording/experimen
 import { columnOf, STAMP } from './differences.ts';
 import { placeOf, placeUsedBy, TIME } from './encode.ts';
 
-/** A hash or a token, and no serialized value. */
-const SECRET = /^[\w$./+=:,-]{20,200}$/;
+/** A hash or a token, and no serialized value. A hash may begin with its scheme, as in `{bcrypt}`. */
+const SECRET = /^(?:\{[\w@-]+\})?[\w$./+=:,-]{20,200}$/;
 
 /** The columns in which a secret was replaced, or a date was set to after `tomorrow`. */
 export const renewedIn = (changes: readonly RowChange[], tomorrow: string): string[] =>
