@@ -103,8 +103,9 @@ test.each([1, 57])(
       calls: [order, line],
     });
     const unserved = { ...line, isUnserved: true as const };
+    const action = gapProbeOf(notes.experiments.normalOf(0));
     notes.run(
-      { write: 0, sent: [0, 0], action: gapProbeOf(notes.experiments.normalOf(0))! },
+      { write: 0, sent: [0, 0], ...(action && { action }) },
       { rows: rows(id + 1), statuses: [500, 200], calls: [order, unserved, call('DELETE orders'), order, line] },
     );
     const killed = notes.run(
