@@ -1,3 +1,4 @@
+# The health checks look for a listener on port 8000 (0x1F40), because the image has no bash.
 name: helpdesk-${V}
 services:
   db: { extends: { file: ../common.yaml, service: mongodb }, volumes: [/tmp] }
@@ -7,7 +8,7 @@ services:
     command: helpdesk/api.js
     restart: unless-stopped
     depends_on: { db: { condition: service_healthy } }
-    healthcheck: { test: [CMD, bash, -c, ': </dev/tcp/127.0.0.1/8000'], interval: 2s, retries: 60 }
+    healthcheck: { test: [CMD, grep, -qE, ':1F40 0+:0000', /proc/net/tcp, /proc/net/tcp6], interval: 2s, retries: 60 }
     ports: ['127.0.0.1:47320:8000']
   worker:
     image: ${ORRERY_IMAGE}

@@ -1,5 +1,7 @@
+# The health checks look for a listener on port 8000 (0x1F40), because the image has no bash.
 name: reported-inbox-${V}
-x-listening: &listening { test: [CMD, bash, -c, ': </dev/tcp/127.0.0.1/8000'], interval: 2s, retries: 60 }
+x-listening:
+  &listening { test: [CMD, grep, -qE, ':1F40 0+:0000', /proc/net/tcp, /proc/net/tcp6], interval: 2s, retries: 60 }
 x-env: &env { DATABASE_URL: 'mongodb://db/inbox', WEBHOOK_TOKEN: trial }
 services:
   db: { extends: { file: ../common.yaml, service: mongodb }, volumes: [/tmp] }

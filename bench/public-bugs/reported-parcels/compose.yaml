@@ -1,5 +1,7 @@
+# The health checks look for a listener on port 8000 (0x1F40), because the image has no bash.
 name: reported-parcels-${V}
-x-listening: &listening { test: [CMD, bash, -c, ': </dev/tcp/127.0.0.1/8000'], interval: 2s, retries: 60 }
+x-listening:
+  &listening { test: [CMD, grep, -qE, ':1F40 0+:0000', /proc/net/tcp, /proc/net/tcp6], interval: 2s, retries: 60 }
 x-env: &env { AMQP_URL: 'amqp://app:trial@rabbitmq?heartbeat=5', WEBHOOK_SECRET: trial }
 x-mock: &mock
   extends: { file: ../common.yaml, service: node }
