@@ -4,7 +4,7 @@
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { isStateName } from '#protocol/row-state.ts';
-import type { RowChange } from '#protocol/store-changes.ts';
+import type { Cell, RowChange } from '#protocol/store-changes.ts';
 import { columnOf } from '#core/compose/resilience/experiments/differences.ts';
 import { isEnum, placeOf, placeUsedBy, WORD } from '#core/compose/resilience/experiments/encode.ts';
 import type { TimedCall } from '#core/compose/resilience/experiments/late-jobs.ts';
@@ -75,21 +75,18 @@ const appendedIn = (changes: RowChange[]): string[] => placesIn(changes.filter((
 const isCounted = ({ key, before, after }: RowChange): boolean =>
   key[0] === 'key' && after?.['expires'] === false && Number(after['value']) === Number(before?.['value']) + 1;
 
-const rewrittenIn = (changes: RowChange[]): string[] =>
+const columnsWhere = (changes: RowChange[], holds: (from: Cell, to: Cell) => boolean): string[] =>
   changes.flatMap((change) =>
-    Object.entries(change.before ?? {}).flatMap(([name, from]) => {
-      const to = change.after?.[name] ?? null;
-      return from !== null && to !== null && to !== from ? columnOf(change, name) : [];
-    }),
+    Object.entries(change.before ?? {}).flatMap(([name, from]) =>
+      holds(from, change.after?.[name] ?? null) ? columnOf(change, name) : [],
+    ),
   );
 
+const rewrittenIn = (changes: RowChange[]): string[] =>
+  columnsWhere(changes, (from, to) => from !== null && to !== null && to !== from);
+
 const loweredIn = (changes: RowChange[]): string[] =>
-  changes.flatMap((change) =>
-    Object.entries(change.before ?? {}).flatMap(([name, from]) => {
-      const to = change.after?.[name];
-      return typeof from === 'number' && typeof to === 'number' && to < from ? columnOf(change, name) : [];
-    }),
-  );
+  columnsWhere(changes, (from, to) => typeof from === 'number' && typeof to === 'number' && to < from);
 
 const STATE = /^(?:[a-z_]{1,20}|[A-Z_]{1,20})$/;
 

@@ -1,7 +1,6 @@
 /** Learns a write's normal outcome from plain repeats, and from a wait without any request. */
 import { placeOf, tableOf } from '#core/compose/resilience/experiments/encode.ts';
 import { mayHaveExpired } from '#core/compose/resilience/experiments/handovers.ts';
-import { unservedIn } from '#core/compose/resilience/experiments/judge.ts';
 import {
   awaitingMs,
   expectedLateMs,
@@ -13,7 +12,7 @@ import {
   SLOW_PERIOD_MS,
   tableWrittenBy,
 } from '#core/compose/resilience/experiments/late-jobs.ts';
-import { callKey, isWrite, NormalOutcome } from '#core/compose/resilience/experiments/normal-outcome.ts';
+import { callKey, isWrite, NormalOutcome, unservedIn } from '#core/compose/resilience/experiments/normal-outcome.ts';
 import { JOBS_MS_MAX, POLL_PERIOD_MS } from '#core/compose/resilience/experiments/patience.ts';
 import { hasJobs } from '#core/compose/resilience/experiments/points.ts';
 import {

@@ -1,7 +1,6 @@
 /** Tells a scheduled job from a write's own. A restore makes a schedule in a queue overdue, so it follows every request. */
-import { unservedIn } from '#core/compose/resilience/experiments/judge.ts';
 import { LATE_MS_MAX } from '#core/compose/resilience/experiments/late-jobs.ts';
-import { callKey, type NormalOutcome } from '#core/compose/resilience/experiments/normal-outcome.ts';
+import { callKey, unservedIn, type NormalOutcome } from '#core/compose/resilience/experiments/normal-outcome.ts';
 import { POLL_PERIOD_MS } from '#core/compose/resilience/experiments/patience.ts';
 import { resultlessCallsAfter } from '#core/compose/resilience/experiments/stray-calls.ts';
 import type { Experiment } from '#core/compose/resilience/recording/experiment-events.ts';

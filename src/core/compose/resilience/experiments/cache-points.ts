@@ -1,8 +1,7 @@
 /** Chooses the calls of a write at which a cache can come to disagree with the database. Pure. */
 import type { Action, Experiment } from '../recording/experiment-events.ts';
 import { tableOf } from './encode.ts';
-import { unservedIn } from './judge.ts';
-import type { NormalOutcome, UsualCall } from './normal-outcome.ts';
+import { unservedIn, type NormalOutcome, type UsualCall } from './normal-outcome.ts';
 import { at, isFaulted, isTried, matters, unitsOf, type Unit } from './points.ts';
 
 const INVALIDATIONS_MAX = 3;

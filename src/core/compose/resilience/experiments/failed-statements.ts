@@ -1,8 +1,8 @@
 /** Judges a transaction in which the database has failed one statement. Unlike after a cut, the request can go on. Pure. */
 import type { Experiment } from '../recording/experiment-events.ts';
 import type { Difference } from './differences.ts';
-import { judgeSingle, unservedIn, type Judgement } from './judge.ts';
-import type { NormalOutcome } from './normal-outcome.ts';
+import { judgeSingle, type Judgement } from './judge.ts';
+import { unservedIn, type NormalOutcome } from './normal-outcome.ts';
 import { endsTransaction } from './points.ts';
 
 /** The calls on the connection of the failed statement. */

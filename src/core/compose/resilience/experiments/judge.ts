@@ -1,4 +1,5 @@
 /** Decides whether the outcome of one experiment is among the right ones. Pure. */
+import { EPSILON } from '../audit/counters.ts';
 import type { ResilienceMessage } from '../message.ts';
 import type { Change, Experiment } from '../recording/experiment-events.ts';
 import type { WeaknessKind } from '../weakness-kind.ts';
@@ -17,7 +18,7 @@ import { isBypassed, isMerged, isOnlyUnfinished, isSwept } from './job-entries.t
 import { keepsAmount } from './kept-amounts.ts';
 import { lastingCallIn } from './lasting-calls.ts';
 import { auditLogsIn, isLoggedDelivery, requestLogsIn } from './log-tables.ts';
-import { callKey, isWrite, type NormalOutcome, type UsualCall } from './normal-outcome.ts';
+import { callKey, unservedIn, type NormalOutcome, type UsualCall } from './normal-outcome.ts';
 import { messageInDoubt, occurrencesOf } from './points.ts';
 import type { Cause } from './write-row.ts';
 import { transientIn } from './undone-steps.ts';
@@ -45,9 +46,6 @@ export type Judgement = {
   doubt?: ResilienceMessage;
 };
 
-/** A sum of decimal numbers is not exact. */
-const TOLERANCE = 1e-6;
-
 /** What an experiment did: its compared changes, and how often each unreadable service has served each write. */
 type Outcome = { changes: Change[]; served: Map<string, { store: string; table: string; count: number }> };
 
@@ -73,15 +71,6 @@ const compare = (expected: Outcome, seen: Outcome): Difference[] => [
     compareCounts(table, 'call', count, seen.served.get(key)?.count ?? 0),
   ),
 ];
-
-/** The usual write calls that the experiment has not had served. */
-export function unservedIn({ calls }: NormalOutcome, experiment: Experiment): UsualCall[] {
-  const served = Map.groupBy(
-    experiment.calls.filter(({ isUnserved }) => !isUnserved),
-    callKey,
-  );
-  return calls.filter((call) => isWrite(call) && (served.get(callKey(call))?.length ?? 0) <= call.nth);
-}
 
 /** The tables, and the columns of existing rows, that are the business of these changes. */
 export const scopeOf = (changes: readonly Change[]): Set<string> =>
@@ -127,7 +116,7 @@ function sumOf(first: readonly Change[], second: readonly Change[]): Change[] {
 function addsUp(one: Difference): boolean {
   if (one.column === undefined || !one.expected || !one.seen) return false;
   if (one.op === 'insert') return Boolean(one.expected.isNumbered && one.seen.isNumbered) && !isOtherState(one);
-  return Math.abs((one.seen.by ?? NaN) - (one.expected.by ?? NaN)) < TOLERANCE;
+  return Math.abs((one.seen.by ?? NaN) - (one.expected.by ?? NaN)) < EPSILON;
 }
 
 const isOneMore = (call: UsualCall | undefined, difference: Difference): boolean =>

@@ -3,8 +3,8 @@ import { formatRoundedMs, message } from '../message.ts';
 import type { Change, Experiment } from '../recording/experiment-events.ts';
 import { differencesOf, isOtherState } from './differences.ts';
 import { placeOf, tableOf } from './encode.ts';
-import { judgeSingle, unservedIn, type Judgement } from './judge.ts';
-import type { NormalOutcome } from './normal-outcome.ts';
+import { judgeSingle, type Judgement } from './judge.ts';
+import { unservedIn, type NormalOutcome } from './normal-outcome.ts';
 import { callsAfterFault, createsKey, meetsJob, occurrencesOf, setsExpiry } from './points.ts';
 import { isOnlyStamped } from './stamps.ts';
 

@@ -213,11 +213,10 @@ export class NormalOutcome {
   }
 
   /** A repeat that fails, or lacks its job, may still suffer from an earlier fault. Its values do not show what varies by itself. */
-  #isComplete({ responses, calls }: Experiment): boolean {
-    const served = new Set(numbered(calls.filter(({ isUnserved }) => !isUnserved)).map(pointKey));
+  #isComplete(repeat: Experiment): boolean {
     return (
-      responses.every(({ isAcknowledged }) => isAcknowledged) &&
-      this.calls.every((call) => !isWrite(call) || this.mayExpire(call) || served.has(pointKey(call)))
+      repeat.responses.every(({ isAcknowledged }) => isAcknowledged) &&
+      unservedIn(this, repeat).every((call) => this.mayExpire(call))
     );
   }
 
@@ -258,6 +257,15 @@ export class NormalOutcome {
 
 export const isWrite = ({ role }: ExperimentCall): boolean => role === 'write';
 export const pointKey = (point: Omit<Point, 'previous'>): string => `${callKey(point)} ${point.nth}`;
+
+/** The usual write calls that the experiment has not had served. */
+export function unservedIn({ calls }: NormalOutcome, experiment: Experiment): UsualCall[] {
+  const served = Map.groupBy(
+    experiment.calls.filter(({ isUnserved }) => !isUnserved),
+    callKey,
+  );
+  return calls.filter((call) => isWrite(call) && (served.get(callKey(call))?.length ?? 0) <= call.nth);
+}
 
 const backgroundKey = (change: Change, column?: string): string =>
   column === undefined ? `${change.op} ${placeOf(change)}` : `${columnOf(change, column)} ${change.key}`;

@@ -2,9 +2,9 @@
 import type { Change, Experiment, ExperimentCall } from '../recording/experiment-events.ts';
 import { isOtherState, STAMP, type Difference } from './differences.ts';
 import { placeOf, placeUsedBy, tableOf } from './encode.ts';
-import { unservedIn, type Judgement } from './judge.ts';
+import type { Judgement } from './judge.ts';
 import { holdsTime } from './left-locks.ts';
-import { callKey, isWrite, type NormalOutcome } from './normal-outcome.ts';
+import { callKey, isWrite, unservedIn, type NormalOutcome } from './normal-outcome.ts';
 import { comparesReads, hasJobs, isFaulted, isInsert, isRace, meetsJob, occurrencesOf } from './points.ts';
 import type { Cause } from './write-row.ts';
 

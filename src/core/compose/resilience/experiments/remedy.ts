@@ -4,9 +4,9 @@ import { isOtherState } from './differences.ts';
 import { placeOf, placeUsedBy, sharedRowsOf, tableOf } from './encode.ts';
 import type { Experiments } from './experiments.ts';
 import { goesOnWithoutRead } from './failed-reads.ts';
-import { isSurplus, unservedIn } from './judge.ts';
+import { isSurplus } from './judge.ts';
 import { keyedCallsIn, lastingCallIn } from './lasting-calls.ts';
-import { callKey, isWrite, type NormalOutcome } from './normal-outcome.ts';
+import { callKey, isWrite, unservedIn, type NormalOutcome } from './normal-outcome.ts';
 import { endsTransaction, hasJobs, isFaulted, isRace, matters, unitsOf } from './points.ts';
 import type { Cause, WriteWeakness } from './write-row.ts';
 

@@ -1,6 +1,7 @@
 /** Finds a request that sets a record's state, and whose repeat moves an amount elsewhere again, as a second refund does. Pure. */
 import type { Row, RowChange } from '#protocol/store-changes.ts';
 import { isKeyName } from '#protocol/store-reading.ts';
+import { EPSILON } from '../audit/counters.ts';
 import type { Experiment } from '../recording/experiment-events.ts';
 import { columnOf, differencesOf } from './differences.ts';
 import { placeOf } from './encode.ts';
@@ -11,10 +12,7 @@ import { isAmount, isGivenBack } from './second-deletions.ts';
 /** `records` are the tables whose rows have gone from one state to another. */
 type Moved = { column: string; by: number; records: string[] };
 
-/** A difference of two decimal numbers is not exact. */
-const TOLERANCE = 1e-6;
-
-const isEqual = (value: unknown, by: number): boolean => Math.abs(Math.abs(Number(value)) - Math.abs(by)) < TOLERANCE;
+const isEqual = (value: unknown, by: number): boolean => Math.abs(Math.abs(Number(value)) - Math.abs(by)) < EPSILON;
 
 /** A row holds a one by chance. */
 export const holdsAmount = (row: Row | null, by: number): boolean =>

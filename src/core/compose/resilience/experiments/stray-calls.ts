@@ -3,8 +3,7 @@ import { edgeText } from '../edge.ts';
 import type { Experiment, ExperimentCall } from '../recording/experiment-events.ts';
 import { differencesOf } from './differences.ts';
 import { placeOf, tableOf } from './encode.ts';
-import { unservedIn } from './judge.ts';
-import { callKey, isWrite, type NormalOutcome } from './normal-outcome.ts';
+import { callKey, isWrite, unservedIn, type NormalOutcome } from './normal-outcome.ts';
 import { endsTransaction, hasJobs } from './points.ts';
 
 /** Equal for one statement on a table, whichever service sends it. */
