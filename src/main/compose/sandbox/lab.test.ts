@@ -1,8 +1,9 @@
 import { setImmediate } from 'node:timers/promises';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import type { GateEvent } from '#protocol/call-gate.ts';
+import { HOST } from '#core/compose/resilience/edge.ts';
 import { Values } from '#core/compose/resilience/experiments/encode.ts';
-import { inserted } from '#core/compose/resilience/experiments/experiments.testing.ts';
+import { at, inserted } from '#core/compose/resilience/experiments/experiments.testing.ts';
 import type { Bench } from './bench.ts';
 import { Gates } from './gates.ts';
 import { runExperiment } from './lab.ts';
@@ -85,4 +86,22 @@ test('the reads that show an outcome are no calls of the write, however late the
   const bench = benchWith(() => flush().then(() => []), { hiddenStoreOf: () => 'db', readBefore: read, read });
   const { calls } = await runExperiment(bench, { write: 0, sent: [] }, { patienceMs: () => 0, jobsMs: 0, lagMs: 0 });
   expect(calls).toEqual([]);
+});
+
+test.each([
+  ['during', true],
+  ['after', false],
+])('a lag whose read comes %s the delay is in force: %s', async (when, isInForce) => {
+  const { emit, benchWith } = await openGate();
+  const call = { role: 'read', response: 'none', name: 'r', port: 5432 };
+  const read = () => emit({ type: 'call', atMs: 1, call } as GateEvent);
+  const send = async () => (when === 'during' && read(), { response: { isAcknowledged: true }, issued: [] });
+  const bench = benchWith(async () => [], { send, overtakersOf: () => [], isPrepared: () => true });
+  vi.spyOn(bench.gates.replication, 'delay').mockImplementation((_, __, work) =>
+    work(true).finally(() => when === 'after' && read()),
+  );
+  const action = at('lag', { ...call, from: HOST, to: 'db' } as never);
+  const timing = { patienceMs: () => 0, jobsMs: 0, lagMs: 1_000 };
+  const experiment = await runExperiment(bench, { write: 0, sent: [0], action }, timing);
+  expect(experiment.isInForce).toBe(isInForce);
 });

@@ -116,7 +116,8 @@ class Trial {
     if (action === undefined || !this.#hold.count(seen)) return 'pass';
     if (action.type === 'cut-always') return this.#cutAgain(call);
     if (this.#hold.later > 0) return this.#areBothHeld ? this.#hold.verdict : 'pass';
-    if (action.type === 'lag' || action.type === 'read-around') return ((this.#isInForce = true), 'pass');
+    this.#isInForce ||= action.type === 'read-around';
+    if (action.type === 'lag' || action.type === 'read-around') return 'pass';
     const { type, holdsResponse } = action;
     if (holdsResponse) seen.deliver();
     if (type === 'cut-before' || type === 'kill') call.isUnserved = true;
@@ -243,7 +244,8 @@ class Trial {
     return this.#bench.gates.replication.delay(replica, this.#timing.lagMs, async (isComplete) => {
       const response = await this.#send(this.#plan.write);
       await untilQuiet(this.#bench, this.#timing.jobsMs);
-      this.#isInForce &&= isComplete;
+      // A read that comes after the delay has met a replica that is up to date.
+      this.#isInForce = isComplete && this.#hold.later >= 0;
       return response;
     });
   }
