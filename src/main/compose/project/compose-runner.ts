@@ -154,7 +154,7 @@ async function toolEnvironment(engine: ContainerEngine, place: ProjectLocation):
 
 /**
  * Returns the ORRERY_IMAGE variable, which names the image that lets the bundled examples run offline. Empty unless a
- * Compose file refers to the variable.
+ * Compose file refers to the variable. The user's own value has precedence.
  */
 async function exampleImage(
   engine: ContainerEngine,
@@ -169,6 +169,8 @@ async function exampleImage(
     }
   });
   if (!usesImage) return {};
+  const { ORRERY_IMAGE } = process.env;
+  if (ORRERY_IMAGE) return { ORRERY_IMAGE };
   const image = await engine.prepare(() => undefined);
   // The image exists only for the engine's own processor, and Docker refuses it if Compose requests another platform.
   return image === null ? {} : { ORRERY_IMAGE: image, DOCKER_DEFAULT_PLATFORM: '' };
