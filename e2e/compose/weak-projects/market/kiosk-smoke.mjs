@@ -7,6 +7,8 @@ await send('PATCH', '/stall', { sign: 'Papers' });
 await send('DELETE', `/papers/${(await send('POST', '/papers')).id}`);
 await send('DELETE', '/poster');
 await send('DELETE', `/coats/${(await send('POST', '/coats')).id}`);
+await send('POST', `/umbrellas/${(await send('POST', '/umbrellas')).id}/return`, { clerk_id: 1 });
+await send('DELETE', '/bike');
 await send('POST', '/purchase/callback');
 await send('GET', '/purchase/return');
 await send('POST', '/topups', { card: 'blue' });

@@ -62,6 +62,24 @@ export const kioskRoutes = {
       await run('update cloakrooms set hooks = hooks + $1', isFixed ? rowCount : 1);
       return [200];
     }),
+  'POST /umbrellas': () =>
+    transaction(async (run) => {
+      await run('update cloakrooms set hooks = hooks - 1');
+      return created(await first(run('insert into umbrellas default values returning id')));
+    }),
+  'POST /umbrellas/*/return': (_, id) =>
+    transaction(async (run) => {
+      const { rowCount } = await run("update umbrellas set state = 'returned' where id = $1 and state = 'kept'", id);
+      await run('update cloakrooms set hooks = hooks + $1', isFixed ? rowCount : 1);
+      await run('insert into handovers (umbrella_id) values ($1)', id);
+      return [200];
+    }),
+  'DELETE /bike': () =>
+    transaction(async (run) => {
+      const { rowCount } = await run('delete from bikes');
+      await run('update sheds set slots = slots + $1', isFixed ? rowCount : 1);
+      return [200];
+    }),
   async 'POST /parcels'() {
     const reference = randomUUID();
     const store = () => add('insert into parcels (reference) values ($1)', reference);

@@ -32,7 +32,7 @@ export type FreshCopy = {
   prepare(mark: string, fetch: Fetch): Promise<Prepared | null>;
 };
 /** All requests of the smoke test, oldest first, each with the state before it and the tables that it appended to or changed. */
-export type History = ReadonlyMap<Noted, { state: number; appended: string[]; changed?: string[] }>;
+export type History = ReadonlyMap<Noted, { state: number; appended: string[]; changed?: string[]; lowered?: string[] }>;
 
 /** A mail address may name a user, and no mail leaves a sandbox. */
 const AS_SENT = { keepsRecipients: true };

@@ -4,11 +4,12 @@
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { isStateName } from '#protocol/row-state.ts';
-import type { Cell, RowChange } from '#protocol/store-changes.ts';
+import type { RowChange } from '#protocol/store-changes.ts';
 import { columnOf } from '#core/compose/resilience/experiments/differences.ts';
 import { isEnum, placeOf, placeUsedBy, WORD } from '#core/compose/resilience/experiments/encode.ts';
 import type { TimedCall } from '#core/compose/resilience/experiments/late-jobs.ts';
 import { callKey } from '#core/compose/resilience/experiments/normal-outcome.ts';
+import { movesIn, type Moves } from '#core/compose/resilience/experiments/rising-numbers.ts';
 import { renewedIn } from '#core/compose/resilience/experiments/stamps.ts';
 import type { HttpResponse } from '#core/compose/resilience/recording/response-classifier.ts';
 import { kindOf, type Captured, type StoredRecords } from '#core/compose/workload/learned-requests.ts';
@@ -16,7 +17,7 @@ import type { Gates, SeenCall } from './gates.ts';
 import type { TrackedStores } from './tracked-stores.ts';
 
 /** One request that may write, with the state before it and what it changed. */
-export type Step = {
+export type Step = Moves & {
   /** As the gate names it, such as `POST web:8000/orders/*`. */
   name: string;
   state: number;
@@ -36,8 +37,6 @@ export type Step = {
   records?: StoredRecords;
   /** The states that it gave to existing rows, and the numbers that it lowered. */
   transitions?: string[];
-  /** The columns of those numbers. */
-  lowered?: string[];
   /** The columns that it left as they were, in the rows that it updated. */
   keptColumns?: string[];
   /** The columns in which one value has replaced another, since the previous step. */
@@ -75,18 +74,12 @@ const appendedIn = (changes: RowChange[]): string[] => placesIn(changes.filter((
 const isCounted = ({ key, before, after }: RowChange): boolean =>
   key[0] === 'key' && after?.['expires'] === false && Number(after['value']) === Number(before?.['value']) + 1;
 
-const columnsWhere = (changes: RowChange[], holds: (from: Cell, to: Cell) => boolean): string[] =>
+const rewrittenIn = (changes: RowChange[]): string[] =>
   changes.flatMap((change) =>
     Object.entries(change.before ?? {}).flatMap(([name, from]) =>
-      holds(from, change.after?.[name] ?? null) ? columnOf(change, name) : [],
+      from === null || [null, from].includes(change.after?.[name] ?? null) ? [] : columnOf(change, name),
     ),
   );
-
-const rewrittenIn = (changes: RowChange[]): string[] =>
-  columnsWhere(changes, (from, to) => from !== null && to !== null && to !== from);
-
-const loweredIn = (changes: RowChange[]): string[] =>
-  columnsWhere(changes, (from, to) => typeof from === 'number' && typeof to === 'number' && to < from);
 
 const STATE = /^(?:[a-z_]{1,20}|[A-Z_]{1,20})$/;
 
@@ -235,6 +228,7 @@ export class Journey {
       appendedBefore: appendedIn(changes),
       rewritten: rewrittenIn(changes),
       renewedBefore: renewedIn(changes, tomorrow()),
+      raisedBefore: movesIn(changes).raised,
     };
     return {
       name,
@@ -263,7 +257,7 @@ export class Journey {
     [step.keptColumns, step.transitions] = [keptColumnsIn(changes), transitionsIn(changes)];
     step.rewritten = [...new Set([...(step.rewritten ?? []), ...rewrittenIn(changes)])];
     step.removed = step.changed.filter((place) => changes.every((row) => row.after === null || placeOf(row) !== place));
-    [step.renewed, step.lowered] = [renewedIn(changes, tomorrow()), loweredIn(changes)];
+    Object.assign(step, { renewed: renewedIn(changes, tomorrow()), ...movesIn(changes) });
     const calls = this.calls.slice(earlierCalls).map(({ call }) => call);
     step.ownCalls = [...new Set(calls.filter(({ isJob }) => !isJob).map(callKey))].toSorted();
     step.jobTables = [...new Set(calls.filter(({ isJob }) => isJob).map(placeUsedBy))];

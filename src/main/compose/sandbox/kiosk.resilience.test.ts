@@ -10,6 +10,7 @@ const CHECKS = [
   'DELETE /papers/* twice',
   'DELETE /poster twice',
   'DELETE /coats/* twice',
+  'POST /umbrellas/*/return twice',
   'POST /purchase/callback pair',
   'POST /topups cut',
   'POST /regulars cut',
@@ -22,11 +23,12 @@ test('finds each, and clears its fix', { tags: ['slow', 'postgres'], timeout: RU
   const run = () => kiosk.test('--faults', 'cut,twice,pair', '--arrival-timeout', '2s');
   const report = await run();
   expect(checksIn(report, 'weak')).toEqual(CHECKS);
+  expect(checksIn(report, 'unclear')).toEqual(['DELETE /bike twice']);
   expect(JSON.stringify(report.notes)).toContain('create a small limit: POST api:8000/discounts"');
   vi.stubEnv('FIXED', '1');
   const retest = await run();
   expect(checksIn(retest, 'weak')).toEqual([]);
-  expect(checksIn(retest, 'fine')).toEqual(expect.arrayContaining([...CHECKS, 'POST /tips cut']));
+  expect(checksIn(retest, 'fine')).toEqual(expect.arrayContaining([...CHECKS, 'POST /tips cut', 'DELETE /bike twice']));
   expect(retest.fixed).toHaveLength(CHECKS.length);
 });
 

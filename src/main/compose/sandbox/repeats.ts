@@ -39,9 +39,11 @@ async function sendAgain(context: Context, tester: Tester, write: number): Promi
     await tester.test({ write: again, sent: [again] });
   };
   if (isDeletion) return testAgain();
-  const { address = '', body } = bench.writes.learned[write]?.original?.request.spec ?? {};
+  const { original, template } = bench.writes.learned[write] ?? {};
+  const { address = '', body } = original?.request.spec ?? {};
   const request = `${address.replace(/^[^?]*/, '')} ${atob(body ?? '')}`;
   const rows = await bench.stores.changes();
-  if (moved.some((one) => isDueOnce(one, rows, request, tomorrow()))) await testAgain();
+  const steps = [...(template?.history.values() ?? [])];
+  if (moved.some((one) => isDueOnce(one, { rows, request, steps }, tomorrow()))) await testAgain();
   else if (countsAgain(normal, inTurn, rows)) await testAgain({ isCounted: true });
 }

@@ -2,6 +2,7 @@
 import { edgeOf, type ServiceEdge } from '#core/compose/resilience/edge.ts';
 import { Values } from '#core/compose/resilience/experiments/encode.ts';
 import { valueTextsOf } from '#core/compose/resilience/experiments/difference-rows.ts';
+import { numbersOf } from '#core/compose/resilience/experiments/rising-numbers.ts';
 import { renewedByFew } from '#core/compose/resilience/experiments/stamps.ts';
 import { placeOf } from '#core/compose/resilience/experiments/encode.ts';
 import { distinct, listOf } from '#core/compose/resilience/experiments/write-results.ts';
@@ -79,7 +80,7 @@ export async function runExperiments(
     ignored: [...(options.ignoredDestinations ?? [])],
     background: polls.map(({ from, to, port, name, command }) => ({ from, to, port, name, command })),
     renewed: renewedByFew(site.journey.steps),
-    lowered: distinct(site.journey.steps.flatMap(({ lowered = [] }) => lowered)),
+    ...numbersOf(site.journey.steps),
     ...describeWrites(bench.writes),
   });
   for (const note of openingNotesOf(site)) record({ type: 'note', atMs: Date.now(), note });

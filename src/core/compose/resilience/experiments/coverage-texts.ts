@@ -150,6 +150,11 @@ export const coverageTexts: Record<ResilienceMessage['text'], Text> = {
     'un échec de ces requêtes laisse un trou dans leurs numéros ; s’il ne doit pas y en avoir, incrémentez le compteur dans la transaction qui enregistre la ligne : {names}',
     'un fallo de estas peticiones deja un hueco en sus números; si no debe haber ninguno, incremente el contador en la transacción que guarda la fila: {names}',
   ],
+  'resilience.write.raised-again': [
+    'a repeat raises {names} by one again. That is harmless in a version, and wrong in a stock. Let the smoke test also take from that number, or change its row with another request',
+    'une répétition augmente de nouveau {names} de un. C’est sans effet pour une version, mais faux pour un stock. Faites aussi baisser ce nombre dans le test de fumée, ou modifiez sa ligne par une autre requête',
+    'una repetición vuelve a aumentar {names} en uno. Es inocuo en una versión, y erróneo en unas existencias. Haga que la prueba de humo también reduzca ese número, o que cambie su fila con otra petición',
+  ],
   'resilience.write.unguarded': [
     'a repeat of these requests moves an amount again, although their record already has its new state; unless that is intended, check the state first: {names}',
     'répétées, ces requêtes modifient de nouveau un montant alors que leur enregistrement a déjà son nouvel état ; si ce n’est pas voulu, vérifiez d’abord l’état : {names}',

@@ -24,15 +24,23 @@ test.each<[string, RowChange[], RowChange[], boolean]>([
 });
 
 test.each([
-  ['a seat that a booking has taken', ['db: topics.n'], 'repeated-write'],
-  ['a version', ['db: topics.seats'], null],
-])('a second DELETE that adds one to %s', (_, lowered, kind) => {
-  const notes = new Notes([{ request: 'DELETE /replies/*', appended: [] }], { lowered });
+  [
+    'a seat that a booking has taken',
+    { lowered: ['db: topics.n'], counting: ['db: topics.n'] },
+    'repeated-write',
+    false,
+  ],
+  ['a version', { lowered: ['db: topics.seats'], counting: ['db: topics.n'] }, null, false],
+  ['a number that no other request moves', { lowered: [], counting: [] }, null, true],
+  ['any number of an older recording', {}, null, false],
+])('a second DELETE that adds one to %s', (_, numbers, kind, isInDoubt) => {
+  const notes = new Notes([{ request: 'DELETE /replies/*', appended: [] }], numbers);
   const normal = notes.learn(0, { rows: [reply, moved(1)] }).experiments.normalOf(0);
   const inTurn = notes.run({ write: 0, sent: [0, 0] }, { rows: [reply, moved(2)] });
-  expect(deletesAgain(normal, inTurn)).toBe(kind !== null);
+  expect(deletesAgain(normal, inTurn)).toBe(kind !== null || isInDoubt);
   notes.record({ type: 'write-derived', atMs: 0, write: 1, of: 0, isLate: true });
-  expect(notes.experiments.judge(notes.run({ write: 1, sent: [1] }, { rows: [moved(1)] })).kind).toBe(kind);
+  const judgement = notes.experiments.judge(notes.run({ write: 1, sent: [1] }, { rows: [moved(1)] }));
+  expect([judgement.kind, judgement.doubt !== undefined]).toEqual([kind, isInDoubt]);
 });
 
 test.each([

@@ -5,12 +5,17 @@ import { EPSILON } from '../audit/counters.ts';
 import type { Experiment } from '../recording/experiment-events.ts';
 import { columnOf, differencesOf } from './differences.ts';
 import { placeOf } from './encode.ts';
-import { isSurplus } from './judge.ts';
 import type { NormalOutcome } from './normal-outcome.ts';
-import { isAmount, isGivenBack } from './second-deletions.ts';
+import type { Moves } from './rising-numbers.ts';
+import { movesFurther } from './second-deletions.ts';
 
-/** `records` are the tables whose rows have gone from one state to another. */
-type Moved = { column: string; by: number; records: string[] };
+/** `records` are the tables whose rows have gone from one state to another. `addsRows`: the repeat also adds or removes a row. */
+type Moved = { column: string; by: number; records: string[]; addsRows: boolean };
+/** One write with its changes, and what each step of the smoke test has lowered and changed. */
+type Sent = { rows: readonly RowChange[]; request: string; steps: readonly (Moves & { changed?: string[] })[] };
+
+/** A number in a query, a form or JSON, with the name of its field if it has one. */
+const NAMED_NUMBER = /(?:(\w+)"?\s*[:=]\s*"?)?\b(\d+(?:\.\d+)?)\b/g;
 
 const isEqual = (value: unknown, by: number): boolean => Math.abs(Math.abs(Number(value)) - Math.abs(by)) < EPSILON;
 
@@ -25,37 +30,33 @@ export function amountsMovedAgain(normal: NormalOutcome, inTurn: Experiment): Mo
     .filter((row) => row.op === 'update' && !more.some((one) => placeOf(one) === placeOf(row)))
     .flatMap((row) => Object.values(row.cells).flatMap(({ isLabel, wasNull }) => (isLabel ? { row, wasNull } : [])));
   const records = states.flatMap(({ row, wasNull }) => (wasNull ? [] : placeOf(row)));
-  // Beside a further row, such as a message, one more may be the count of those rows.
-  const addsNoRow = more.every(({ op }) => op === 'update');
+  const addsRows = more.some(({ op }) => op !== 'update');
   return more.flatMap((one) =>
-    states.length > 0 &&
-    one.op === 'update' &&
-    isSurplus(one) &&
-    (isAmount(one.expected?.by) || (addsNoRow && isGivenBack(normal, one)))
-      ? { column: columnOf(one, one.column), by: one.expected?.by ?? 0, records }
+    states.length > 0 && one.op === 'update' && movesFurther(normal, one)
+      ? { column: columnOf(one, one.column), by: one.expected?.by ?? 0, records, addsRows }
       : [],
   );
 }
 
 /**
- * Whether the record itself holds the amount or gives one back, which is then due only once. An amount that the `request`
+ * Whether the record itself holds the amount or gives one back, which is then due only once. An amount that the request
  * names may be an instalment. A write that sets a date after `tomorrow` may buy another period.
- * `rows` are the changes of one write.
  */
-export function isDueOnce(
-  { by, records }: Moved,
-  rows: readonly RowChange[],
-  request: string,
-  tomorrow: string,
-): boolean {
-  const own = rows.filter((row) => records.includes(placeOf(row)));
+export function isDueOnce({ column, by, records, addsRows }: Moved, sent: Sent, tomorrow: string): boolean {
+  const own = sent.rows.filter((row) => records.includes(placeOf(row)));
   const renews = own.some(({ before, after }) =>
     Object.entries((before && after) ?? {}).some(
       ([name, to]) => before?.[name] !== to && /^\d{4}-\d\d-\d\d/.test(String(to)) && String(to) > tomorrow,
     ),
   );
-  const named = request.match(/\b\d+(?:\.\d+)?\b/g) ?? [];
-  return (
-    !renews && !named.some((one) => isEqual(one, by)) && own.some(({ before }) => by === 1 || holdsAmount(before, by))
+  if (renews || own.length === 0) return false;
+  const isNamed = [...sent.request.matchAll(NAMED_NUMBER)].some(
+    ([, name = '', number]) => !isKeyName(name) && isEqual(number, by),
   );
+  if (by !== 1) return !isNamed && own.some(({ before }) => holdsAmount(before, by));
+  // One more may count the further row, such as a message. It does not if the record has taken one when it was stored.
+  const wasTaken = sent.steps.some(
+    ({ lowered, changed }) => lowered?.includes(column) && changed?.some((place) => records.includes(place)),
+  );
+  return !addsRows || (wasTaken && !isNamed);
 }

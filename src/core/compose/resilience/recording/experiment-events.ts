@@ -212,6 +212,8 @@ export const sandboxFields = {
   renewed: z.array(text).exactOptional(),
   /** The columns whose number a request of the smoke test has lowered. */
   lowered: z.array(text).exactOptional(),
+  /** The columns whose number several kinds of write have raised, or a read. */
+  counting: z.array(text).exactOptional(),
   /** The write calls that are made without any request. Only those that were found later have a `command`. */
   background: z.array(z.object({ ...callName, command: text.nullable().exactOptional() })),
   writes: z.array(
