@@ -225,9 +225,9 @@ export const falseSuccess: Claim = {
       'Transmita el error al cliente, o conserve la escritura y repítala más tarde.',
     ],
     'resilience.said.write-unseen': [
-      '{names} succeeds without {to}, and its write was not seen; the audit needs it as a --request with a mark, and its result in a store or a --read',
-      '{names} réussit sans {to}, et son écriture n’a pas été vue ; l’audit a besoin de cette --request avec une marque, et de son résultat dans un stockage ou un --read',
-      '{names} tiene éxito sin {to}, y no se vio su escritura; la auditoría la necesita como --request con una marca, y su resultado en un almacén o un --read',
+      '{names} succeeds without {to}, and what it usually writes there may be lost. To decide, the audit has to find the request’s mark in the result of that write, in a store or with --read',
+      '{names} réussit sans {to}, et ce qu’elle y écrit d’habitude est peut-être perdu. Pour trancher, l’audit doit trouver la marque de la requête dans le résultat de cette écriture, dans un stockage ou avec --read',
+      '{names} tiene éxito sin {to}, y lo que suele escribir allí puede haberse perdido. Para decidir, la auditoría debe encontrar la marca de la petición en el resultado de esa escritura, en un almacén o con --read',
     ],
     'resilience.said.writes-unsure': [
       'requests succeed without their writes, which may be made up later',

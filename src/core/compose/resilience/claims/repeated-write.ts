@@ -258,9 +258,9 @@ export const repeatedWrite: Claim = {
       'puede que {name} se haya repetido',
     ],
     'resilience.said.sent-twice': [
-      '{name} was sent twice, and only {to} knows whether it took effect twice; audit it with a mark and --read',
-      '{name} a été envoyé deux fois, et seul {to} sait s’il a agi deux fois ; auditez-le avec une marque et --read',
-      '{name} se envió dos veces, y solo {to} sabe si tuvo efecto dos veces; audítelo con una marca y --read',
+      '{name} was sent twice, and only {to} knows whether it took effect twice. To decide, the audit needs a --read that shows the request’s mark in its result',
+      '{name} a été envoyé deux fois, et seul {to} sait s’il a agi deux fois. Pour trancher, l’audit a besoin d’un --read qui montre la marque de la requête dans son résultat',
+      '{name} se envió dos veces, y solo {to} sabe si tuvo efecto dos veces. Para decidir, la auditoría necesita un --read que muestre la marca de la petición en su resultado',
     ],
     'resilience.said.no-write-cut': [
       'no write met the fault',
