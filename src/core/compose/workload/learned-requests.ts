@@ -226,7 +226,7 @@ export function expiryOf(specs: readonly RequestSpec[]): number {
 }
 
 /** Equal for a title and its slug. */
-const wordsOf = ({ value }: BodyField): string => value.toLowerCase().replaceAll(/%[\da-f]{2}|[^a-z\d]/g, '');
+export const slugOf = (text: string): string => text.toLowerCase().replaceAll(/%[\da-f]{2}|[^a-z\d]/g, '');
 
 /**
  * The sets of fields in which to try a mark, in order. Several at once suit a write with unique fields. `isCautious`
@@ -236,7 +236,7 @@ export function markingsOf(exchange: Captured, isCautious = false): BodyField[][
   const fields = markableOf(fieldsIn(exchange));
   const filled = fields.filter(({ value }) => value !== '');
   const [texts, addresses] = [filled.filter(isFreeText), filled.filter(isMailAddress)];
-  const slugs = filled.filter((field) => texts.some((text) => wordsOf(text) === wordsOf(field)));
+  const slugs = filled.filter((field) => texts.some((text) => slugOf(text.value) === slugOf(field.value)));
   const identity = [...new Set([...texts, ...slugs, ...addresses])];
   const paths = fieldsIn(exchange).filter(isPath).slice(0, 1);
   const singles = fields.slice(0, FIELDS_TRIED).map((field) => [field]);

@@ -39,6 +39,24 @@ test.each([
   expect(rowsOf([order(jobTables, call), order(['invoices'], 'INSERT orders')])).toHaveLength(rows);
 });
 
+test.each([
+  ['s43', 's43'],
+  ['Brave Otter', 'brave-otter'],
+  ['garden', 'garden'],
+])('a label masks the name %s that the smoke test has chosen, so that the next run has the same', (name, slug) => {
+  const create = step(
+    'POST /projects',
+    ['projects'],
+    ['projects'],
+    JSON.stringify({ name, title: 'Projects', kind: 'issues' }),
+  );
+  const steps = [create, step(`POST /projects/${slug}/issues?draft=1`, ['issues'])];
+  const [, label = ''] = rowsOf(steps);
+  expect(label).toMatch(/^POST web:80\/projects\/\*\/issues/);
+  expect(rowsOf(steps, [label])[1]).toBe(label);
+  expect(rowsOf(steps, [`POST /projects/${slug}/issues`])[1]).toBe(label);
+});
+
 test('a word that the label masks tells two writes apart, and an id does not', () => {
   const rowsAt = (...paths: string[]) => rowsOf(paths.map((path) => step(`POST ${path}`, ['accounts'])));
   expect(rowsAt('/accounts/deposit', '/accounts/withdraw')).toEqual([

@@ -4,6 +4,7 @@ import { lettersOf } from '#core/compose/resilience/experiments/encode.ts';
 import { message, type ResilienceMessage } from '#core/compose/resilience/message.ts';
 import type { HttpResponse } from '#core/compose/resilience/recording/response-classifier.ts';
 import { templateOf } from '#core/compose/workload/carried-values.ts';
+import { withoutChosenNames } from '#core/compose/workload/chosen-names.ts';
 import { hasOwnIdentity, hasExpiringSignature } from '#core/compose/workload/delivery-identity.ts';
 import { parseJson } from '#core/compose/workload/json-text.ts';
 import {
@@ -145,8 +146,11 @@ function standsFor(first: Step, other: Step): boolean {
 /** `shown` is null for a step that an earlier one with the same label stands for. */
 function labelled(steps: readonly Step[]): { step: Step; label: string; shown: string | null }[] {
   const labels = labelWrites(
-    steps.map(({ name, captured }) =>
-      addressedOf(withoutShortIds(addressIn(captured) ?? name), captured ?? { target: '', headers: [], body: '' }),
+    withoutChosenNames(steps).map((captured, index) =>
+      addressedOf(
+        withoutShortIds(addressIn(captured) ?? steps[index]?.name ?? ''),
+        captured ?? { target: '', headers: [], body: '' },
+      ),
     ),
   );
   const kept = new Map<string, Step[]>();
