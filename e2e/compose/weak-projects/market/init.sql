@@ -95,6 +95,7 @@ create table racks (id serial primary key, papers int);
 create table papers (id serial primary key);
 create table purchases (id serial primary key, state text);
 create table receipts (id serial primary key);
+create table daypasses (id serial primary key, state text default 'pending', charge text);
 create table topups (id serial primary key, charge text);
 create table regulars (id serial primary key, name text);
 create table meters (id serial primary key, requests int);

@@ -99,6 +99,17 @@ export const kioskRoutes = {
     const charge = await fetch('http://files:8000/charges', { method: 'POST', headers, body: '{}' });
     return add('insert into topups (charge) values ($1)', (await charge.json()).id);
   }),
+  async 'POST /daypasses'() {
+    const { id } = await first(sql('insert into daypasses default values returning id'));
+    let charge;
+    try {
+      charge = await (await fetch('http://files:8000/charges', { method: 'POST', body: '{}' })).json();
+      return await add("update daypasses set state = 'paid', charge = $1 where id = $2", charge.id, id);
+    } catch (error) {
+      await sql("update daypasses set state = 'failed', charge = $1 where id = $2", isFixed ? charge?.id : null, id);
+      throw error;
+    }
+  },
   'POST /regulars': ({ name }) =>
     transaction(async (run) => {
       await run('select pg_advisory_xact_lock(0)');

@@ -13,6 +13,7 @@ const CHECKS = [
   'POST /umbrellas/*/return twice',
   'POST /purchase/callback pair',
   'POST /topups cut',
+  'POST /daypasses cut',
   'POST /regulars cut',
   'GET /purchase/return twice',
   'GET /purchase/return pair',
@@ -25,6 +26,7 @@ test('finds each, and clears its fix', { tags: ['slow', 'postgres'], timeout: RU
   expect(checksIn(report, 'weak')).toEqual(CHECKS);
   expect(checksIn(report, 'unclear')).toEqual(['DELETE /bike twice']);
   expect(JSON.stringify(report.notes)).toContain('create a small limit: POST api:8000/discounts"');
+  expect(JSON.stringify(report.notes)).toContain('later: POST api:8000/daypasses (files: POST /charges)');
   vi.stubEnv('FIXED', '1');
   const retest = await run();
   expect(checksIn(retest, 'weak')).toEqual([]);

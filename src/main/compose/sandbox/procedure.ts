@@ -20,6 +20,7 @@ import { firstDeliveriesOf, needsOtherDeliveries } from '#core/compose/resilienc
 import { mayRenewKey } from '#core/compose/resilience/experiments/renewed-keys.ts';
 import { lagsOf } from '#core/compose/resilience/experiments/replicas.ts';
 import {
+  callsInDoubtOf,
   encryptedEdgesOf,
   failingInRaces,
   gappedNumbersOf,
@@ -98,6 +99,7 @@ export class Procedure {
     for (const names of ignoredStatusesOf(experiments)) this.#note(message('resilience.write.status', names));
     const lists = {
       optional: optionalStepsOf(experiments).join(', '),
+      'in-doubt': callsInDoubtOf(experiments).join(', '),
       gaps: gappedNumbersOf(experiments).join(', '),
       unguarded: unguardedTransitionsOf(experiments).join(', '),
       uncompared: listOf(uncomparedTablesOf(experiments)),

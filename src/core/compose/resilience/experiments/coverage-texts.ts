@@ -140,6 +140,11 @@ export const coverageTexts: Record<ResilienceMessage['text'], Text> = {
     'écrase l’état d’une livraison ultérieure si elle arrive après celle-ci, ce qui est un défaut sauf si l’expéditeur garantit leur ordre : {request}',
     'sobrescribe el estado de una entrega posterior si llega después de ella, lo que es un defecto salvo que el emisor mantenga su orden: {request}',
   ],
+  'resilience.write.in-doubt': [
+    'these requests record a failure when a call has taken effect and only its response is lost; check that something asks that service later: {names}',
+    'ces requêtes enregistrent un échec quand un appel a pris effet et que seule sa réponse s’est perdue ; vérifiez que ce service est interrogé plus tard : {names}',
+    'estas peticiones registran un fallo cuando una llamada tuvo efecto y solo se perdió su respuesta; compruebe que algo consulta después a ese servicio: {names}',
+  ],
   'resilience.write.optional': [
     'after an error, these requests return to a savepoint and succeed without that step; check that it is optional: {names}',
     'après une erreur, ces requêtes reviennent à un point de sauvegarde et réussissent sans cette étape ; vérifiez qu’elle est facultative : {names}',

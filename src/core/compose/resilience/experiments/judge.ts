@@ -1,7 +1,7 @@
 /** Decides whether the outcome of one experiment is among the right ones. Pure. */
 import { EPSILON } from '../audit/counters.ts';
 import type { ResilienceMessage } from '../message.ts';
-import type { Change, Experiment } from '../recording/experiment-events.ts';
+import type { Change, Experiment, ExperimentCall } from '../recording/experiment-events.ts';
 import type { WeaknessKind } from '../weakness-kind.ts';
 import {
   columnOf,
@@ -16,7 +16,7 @@ import { placeOf, tableOf } from './encode.ts';
 import { isWithdrawn, recordsIn } from './failure-records.ts';
 import { isBypassed, isMerged, isOnlyUnfinished, isSwept } from './job-entries.ts';
 import { keepsAmount } from './kept-amounts.ts';
-import { lastingCallIn } from './lasting-calls.ts';
+import { abandonedCallIn, lastingCallIn } from './lasting-calls.ts';
 import { auditLogsIn, isLoggedDelivery, requestLogsIn } from './log-tables.ts';
 import { callKey, unservedIn, type NormalOutcome, type UsualCall } from './normal-outcome.ts';
 import { messageInDoubt, occurrencesOf } from './points.ts';
@@ -42,6 +42,8 @@ export type Judgement = {
   shown?: Difference[];
   /** Set if the experiment's action does not name the kind of defect. */
   trigger?: Cause['trigger'];
+  /** The call that has taken effect although its response was lost, and beside which the request has recorded a failure. */
+  inDoubt?: ExperimentCall;
   /** Why an outcome that is not wrong is no pass either. */
   doubt?: ResilienceMessage;
 };
@@ -203,13 +205,28 @@ export function judgeSingle(normal: NormalOutcome, experiment: Experiment): Judg
   }
   // Its token would not have arrived either. A link that has been used up for it is lost, though.
   if (differences.every((one) => sessions.has(placeOf(one))) && kept.every(({ op }) => op === 'insert')) return excused;
+  return judgeFailure(normal, experiment, kept, { differences, remarks });
+}
+
+/** `kept` is the part of its outcome that a failed request has left. */
+function judgeFailure(
+  normal: NormalOutcome,
+  experiment: Experiment,
+  kept: readonly Change[],
+  { differences, remarks }: Omit<Judgement, 'kind'>,
+): Judgement {
+  const wrong: Judgement = { kind: 'partial-write', differences, remarks };
+  const right: Judgement = { kind: null, differences: [], remarks };
+  if (kept.every((change) => isWithdrawn(change, normal.effect)))
+    return lastingCallIn(normal, experiment) ? wrong : right;
   // A row in another state than usual, such as an unpaid order, records the failure honestly.
-  const isHonest = differences.some(isOtherState) && !keepsAmount(experiment, unserved, kept, differences);
-  const isClean = kept.every((change) => isWithdrawn(change, expected.changes));
-  if (isClean && lastingCallIn(normal, experiment)) return { kind: 'partial-write', differences, remarks };
-  if (isClean || isHonest) return { kind: null, differences: [], remarks };
+  if (differences.some(isOtherState) && !keepsAmount(experiment, unservedIn(normal, experiment), kept, differences)) {
+    const abandoned = abandonedCallIn(normal, experiment, differences);
+    if (abandoned === undefined) return right;
+    return abandoned.isInDoubt ? { ...right, inDoubt: abandoned.call } : wrong;
+  }
   const isLogged = kept.every((change) => change.op === 'insert' && normal.setting.logs?.includes(placeOf(change)));
-  return { kind: 'partial-write', differences, remarks, ...(isLogged && { logs: [...new Set(kept.map(placeOf))] }) };
+  return { ...wrong, ...(isLogged && { logs: [...new Set(kept.map(placeOf))] }) };
 }
 
 /** A date that is counted from now moves with every delivery. */

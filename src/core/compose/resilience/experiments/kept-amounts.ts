@@ -5,6 +5,14 @@ import { placeOf, placeUsedBy } from './encode.ts';
 import { isWrite, type UsualCall } from './normal-outcome.ts';
 import { callsAfterFault } from './points.ts';
 
+/** Whether the request has written to a record after its fault, and so has chosen the other state that it shows. */
+export function givesUp(experiment: Experiment, differences: readonly Difference[]): boolean {
+  const records = differences.filter(isOtherState).map(placeOf);
+  return callsAfterFault(experiment).some(
+    (call) => isWrite(call) && !call.isUnserved && !call.isJob && records.includes(placeUsedBy(call)),
+  );
+}
+
 /**
  * Whether the failed request has `kept` one half of a transfer, or has given up after its fault and left an amount moved.
  * An order that stays in its first state may hold a reservation, unless only a job moves it on, and that job was never queued.
@@ -16,9 +24,7 @@ export function keepsAmount(
   differences: readonly Difference[],
 ): boolean {
   const records = differences.filter(isOtherState).map(placeOf);
-  const hasGivenUp = callsAfterFault(experiment).some(
-    (call) => isWrite(call) && !call.isUnserved && !call.isJob && records.includes(placeUsedBy(call)),
-  );
+  const hasGivenUp = givesUp(experiment, differences);
   const { job = [], request = [] } = Object.groupBy(unserved, ({ isJob }) => (isJob ? 'job' : 'request'));
   const movesOn = (call: UsualCall): boolean => records.includes(placeUsedBy(call));
   const hasLostJob = job.some(movesOn) && request.length > 0 && !request.some((call) => call.isHttp || movesOn(call));

@@ -1,5 +1,7 @@
 /** Decides which calls to unreadable services must not be served by a request that stores nothing. Pure. */
 import type { Experiment, ExperimentCall } from '../recording/experiment-events.ts';
+import type { Difference } from './differences.ts';
+import { givesUp } from './kept-amounts.ts';
 import { callKey, isWrite, type NormalOutcome } from './normal-outcome.ts';
 
 /**
@@ -25,6 +27,23 @@ export const keyedCallsIn = (normal: NormalOutcome, { calls }: Experiment): Expe
 /** What a served call has left behind. */
 export const lastingCallIn = (normal: NormalOutcome, { calls }: Experiment): Lasting | undefined =>
   standingCallsIn(normal, calls).flatMap((call) => effectOf(normal, call) ?? [])[0];
+
+/**
+ * The call, such as a charge, that a request has neither undone nor stored the id of when it gave up. `isInDoubt`: its response
+ * was lost, so the request could not have done either.
+ */
+export function abandonedCallIn(
+  normal: NormalOutcome,
+  experiment: Experiment,
+  differences: readonly Difference[],
+): { call: ExperimentCall; isInDoubt: boolean } | undefined {
+  const { calls, action } = experiment;
+  const isStored = (usual: ExperimentCall): boolean =>
+    calls.some((one) => callKey(one) === callKey(usual) && one.receipt !== undefined);
+  const call = standingCallsIn(normal, calls).find((one) => effectOf(normal, one) === 'created' && !isStored(one));
+  if (!call || !action || !givesUp(experiment, differences)) return undefined;
+  return { call, isInDoubt: callKey(action.point) === callKey(call) };
+}
 
 /** The usual calls that were served. An unusual write that the same service has served is taken to undo them. */
 function standingCallsIn(normal: NormalOutcome, calls: readonly ExperimentCall[]): ExperimentCall[] {

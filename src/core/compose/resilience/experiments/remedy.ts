@@ -5,7 +5,7 @@ import { placeOf, placeUsedBy, sharedRowsOf, tableOf } from './encode.ts';
 import type { Experiments } from './experiments.ts';
 import { goesOnWithoutRead } from './failed-reads.ts';
 import { isSurplus } from './judge.ts';
-import { keyedCallsIn, lastingCallIn } from './lasting-calls.ts';
+import { abandonedCallIn, keyedCallsIn, lastingCallIn } from './lasting-calls.ts';
 import { callKey, isWrite, unservedIn, type NormalOutcome } from './normal-outcome.ts';
 import { endsTransaction, hasJobs, isFaulted, isRace, matters, unitsOf } from './points.ts';
 import type { Cause, WriteWeakness } from './write-row.ts';
@@ -134,6 +134,7 @@ export function remedyOf(experiments: Experiments, experiment: Experiment, sight
   const lasting = kind === 'partial-write' && lastingCallIn(normal, experiment);
   if (lasting && normal.compared(experiment.changes).every((row) => normal.isInQueue(row)))
     return lasting === 'created' ? 'pending' : lasting;
+  if (lasting && abandonedCallIn(normal, experiment, differences)?.isInDoubt === false) return 'abandoned';
   if (kind === 'partial-write' && missesOnlyDoubt(experiments, experiment)) return 'doubt';
   const skipped = unserved.filter(({ isJob }) => !isJob);
   if (hasJobs(normal) && skipped.length > 0 && skipped.every(({ to }) => normal.isQueue(to))) return 'outbox';

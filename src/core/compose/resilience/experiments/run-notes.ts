@@ -39,6 +39,15 @@ export const optionalStepsOf = (experiments: Experiments): string[] =>
       .map((one) => `${requestsOf(experiments, one).join()} (${one.action?.point.command})`),
   );
 
+/** The requests that take a lost response for a refusal, each with that call. Their state may also mean that the result is unknown. */
+export const callsInDoubtOf = (experiments: Experiments): string[] =>
+  distinct(
+    experiments.all.flatMap((one) => {
+      const call = one.action && one.isInForce ? experiments.judge(one).inDoubt : undefined;
+      return call ? `${requestsOf(experiments, one).join()} (${call.to}: ${call.command})` : [];
+    }),
+  );
+
 /**
  * The requests that set a record's state, and whose repeat moves an amount elsewhere again, each with that column. A second
  * cancellation must not refund again, but a second run of a report may cost another credit.

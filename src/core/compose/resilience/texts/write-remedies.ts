@@ -83,6 +83,11 @@ export const writeRemedies: Record<ResilienceMessage['text'], Text> = {
     'Les clients et les proxys peuvent répéter un DELETE. Ne modifiez le nombre que si cette requête a supprimé l’enregistrement.',
     'Los clientes y los proxies pueden repetir un DELETE. Cambie el número solo si esta petición ha eliminado el registro.',
   ],
+  'resilience.write.fix.abandoned': [
+    'The other service has acted, but the request records a failure without its id. Undo that call, or keep the row pending and let a job ask the service.',
+    'L’autre service a agi, mais la requête enregistre un échec sans son identifiant. Annulez cet appel, ou laissez la ligne en attente et faites interroger le service par une tâche.',
+    'El otro servicio ha actuado, pero la petición registra un fallo sin su identificador. Deshaga esa llamada, o deje la fila pendiente y haga que una tarea consulte al servicio.',
+  ],
   'resilience.write.fix.pending': [
     'The other service has acted, and nothing records that, so a retry acts again. Commit a pending row before the call, and send its id as the Idempotency-Key.',
     'L’autre service a agi sans que rien ne l’enregistre, et une nouvelle tentative agit de nouveau. Validez une ligne en attente avant l’appel, et envoyez son id comme Idempotency-Key.',
