@@ -29,11 +29,17 @@ function translate(language: Language, text: Text, values?: MessageValues): stri
   return String(format.format(values));
 }
 
-/** Returns a translate function for one language. The function accepts a key of `catalogue` or a `Text`. */
+/**
+ * Returns a translate function for one language. The function accepts a key of `catalogue` or a `Text`. A file from another
+ * release may hold an unknown key, which is shown as it is, with its values.
+ */
 export const translator =
   <Key extends string>(catalogue: Record<Key, Text>, language: Language): Translate<Key | Text> =>
-  (source, values) =>
-    translate(language, typeof source === 'string' ? catalogue[source] : source, values);
+  (source, values) => {
+    if (typeof source !== 'string') return translate(language, source, values);
+    if (Object.hasOwn(catalogue, source)) return translate(language, catalogue[source], values);
+    return [source, ...Object.values(values ?? {})].join(' ');
+  };
 
 /** Renders a text in English, the only language of the command line and of exported files. */
 export const inEnglish: Translate = (text, values) => translate('en', text, values);
