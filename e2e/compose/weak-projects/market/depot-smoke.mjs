@@ -10,3 +10,5 @@ await send('POST', '/depot/hooks/scans', { eventId: 'evt_2' });
 await delay(500);
 await send('PUT', '/depot/rate', { rate: 12 });
 await send('GET', '/depot/rate');
+await send('PUT', '/depot/toll', { toll: 4 });
+await send('GET', '/depot/toll');

@@ -5,6 +5,13 @@ import { add, first, isFixed, sql, transaction } from './database.mjs';
 const redis = new Redis({ host: 'redis', lazyConnect: true, maxRetriesPerRequest: 0 }).on('error', () => undefined);
 const atomicIfFixed = (work) => (isFixed ? transaction(work) : work(sql));
 
+const cached = (name) => async () => {
+  const known = await redis.get(name).catch(console.error);
+  const row = known ? JSON.parse(known) : await first(sql(`select ${name} from depot_rates`));
+  if (!known) await redis.set(name, JSON.stringify(row), 'EX', isFixed ? 60 : 3_600).catch(console.error);
+  return [200, row];
+};
+
 async function nextInvoice() {
   const raise = `update depot_counters set value = value + 1 where name = 'invoice' returning value`;
   if (isFixed) return (await first(sql(raise))).value;
@@ -51,15 +58,17 @@ export const depotRoutes = {
     return [202];
   },
   'GET /depot/credit': async () => [200, await first(sql('select credit from depot_rates'))],
-  async 'GET /depot/rate'() {
-    const known = await redis.get('rate').catch(console.error);
-    const { rate } = known ? JSON.parse(known) : await first(sql('select rate from depot_rates'));
-    if (!known) await redis.set('rate', JSON.stringify({ rate }), 'EX', isFixed ? 60 : 3_600).catch(console.error);
-    return [200, { rate }];
-  },
+  'GET /depot/rate': cached('rate'),
   async 'PUT /depot/rate'({ rate }) {
     await sql('update depot_rates set rate = $1', rate);
     await redis.del('rate').catch(console.error);
+    return [200];
+  },
+  'GET /depot/toll': cached('toll'),
+  async 'PUT /depot/toll'({ toll }) {
+    await sql('update depot_rates set toll = $1', toll);
+    const clear = () => redis.del('toll');
+    await clear().catch(clear).catch(clear).catch(console.error);
     return [200];
   },
 };

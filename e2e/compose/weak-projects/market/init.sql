@@ -197,6 +197,6 @@ create table depot_reviews (id serial primary key, stars int);
 create table depot_yards (id serial primary key, taken int default 0, bays int default 8);
 insert into depot_yards default values;
 create table depot_bookings (id serial primary key, bay int);
-create table depot_rates (id serial primary key, rate int default 10, credit int default 0);
+create table depot_rates (id serial primary key, rate int default 10, toll int default 3, credit int default 0);
 insert into depot_rates default values;
 create table depot_scans (id text primary key);

@@ -9,6 +9,7 @@ const CHECKS = [
   'POST /depot/bays cut',
   'POST /depot/hooks/* cut',
   'PUT /depot/rate cut',
+  'PUT /depot/toll cut',
   'POST /depot/hooks cut',
   'POST /depot/hooks twice',
 ];

@@ -2,7 +2,7 @@
 import type { Action, Experiment } from '../recording/experiment-events.ts';
 import { tableOf } from './encode.ts';
 import { unservedIn, type NormalOutcome, type UsualCall } from './normal-outcome.ts';
-import { at, isFaulted, isTried, matters, unitsOf, type Unit } from './points.ts';
+import { at, isFaulted, isTried, matters, occurrencesOf, unitsOf, type Unit } from './points.ts';
 
 const INVALIDATIONS_MAX = 3;
 
@@ -27,22 +27,26 @@ export function cacheCutsOf(normal: NormalOutcome): Action[] {
 }
 
 /**
- * The request's calls that may clear or replace an entry, in each key store whose failure it has ignored in one of the `cuts`. An
- * entry that expires within `expiresMs` is no defect.
+ * The request's calls that may clear or replace an entry, in each key store whose failure it has survived in one of the `cuts`. If
+ * it has retried that call, each retry is cut too. An entry that expires within `expiresMs` is no defect.
  */
 export function invalidationCutsOf(normal: NormalOutcome, cuts: readonly Experiment[], expiresMs: number): Action[] {
-  const isIgnored = (store: string): boolean =>
-    cuts.some(
-      (cut) =>
-        cut.action?.type === 'cut-before' &&
-        cut.responses[0]?.isAcknowledged &&
-        unservedIn(normal, cut).some((call) => call.to === store && isFaulted(cut, call)),
-    );
+  const survived = cuts.filter(
+    ({ action, responses }) => action?.type === 'cut-before' && responses[0]?.isAcknowledged,
+  );
+  const cutOf = (store: string): Action['type'] | undefined => {
+    const own = survived.filter(({ action }) => action?.point.to === store);
+    if (own.some((cut) => unservedIn(normal, cut).some((call) => isFaulted(cut, call)))) return 'cut-before';
+    return own.some((cut) => occurrencesOf(cut) > occurrencesOf(cut, normal.calls)) ? 'cut-always' : undefined;
+  };
   return unitsOf(normal)
-    .filter(({ last }) => !last.isJob && normal.setting.keyStores.includes(last.to) && isIgnored(last.to))
+    .filter(({ last }) => !last.isJob && normal.setting.keyStores.includes(last.to))
     .filter(({ calls }) => calls.some((call) => overwrites(call) || clears(call)))
-    .slice(0, INVALIDATIONS_MAX)
-    .map(({ last }) => ({ ...at(normal, 'cut-before', last), hasReads: true, expiresMs }));
+    .flatMap(({ last }): Action | [] => {
+      const type = cutOf(last.to);
+      return type ? { ...at(normal, type, last), hasReads: true, expiresMs } : [];
+    })
+    .slice(0, INVALIDATIONS_MAX);
 }
 
 /**

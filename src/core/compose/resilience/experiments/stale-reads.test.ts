@@ -75,9 +75,9 @@ test.each([
 });
 
 test.each([
-  ['ignores', 200, [], ['DEL', 'UNLINK']],
+  ['ignores', 200, [], ['cut-before DEL', 'cut-before UNLINK']],
   ['reports', 500, [], []],
-  ['retries', 200, [cache('DEL')], []],
+  ['retries', 200, [cache('DEL')], ['cut-always DEL', 'cut-always UNLINK']],
 ])('the invalidations that are cut again with reads, if the request %s a failure', (_, status, retries, again) => {
   const notes = learned([update, cache('DEL'), cache('PUBLISH'), cache('UNLINK')]);
   const cut = notes.run(
@@ -88,7 +88,8 @@ test.each([
       calls: [update, { ...cache('DEL'), isUnserved: true }, ...retries],
     },
   );
-  expect(invalidationCutsOf(notes.experiments.normalOf(0), [cut], 1).map(({ point }) => point.command)).toEqual(again);
+  const cuts = invalidationCutsOf(notes.experiments.normalOf(0), [cut], 1);
+  expect(cuts.map(({ type, point }) => `${type} ${point.command}`)).toEqual(again);
 });
 
 test.each([
