@@ -177,3 +177,25 @@ test.each([
     `resilience.write.fix.${remedy}`,
   );
 });
+
+test.each([
+  ['each lose an update of', 1, 2, 1],
+  ['each get through twice, and so raise', 2, 1, 2],
+])('two writes that %s one balance', (_, atOnce, inTurn, count) => {
+  const tables = ['payments', 'redemptions'];
+  const notes = new Notes(tables.map((table) => ({ request: `POST /${table}`, appended: [] })));
+  for (const [write, table] of tables.entries()) {
+    const times = (factor: number) => ({
+      rows: [
+        updated('accounts', { id: 1, credits: 0 }, { credits: 20 * factor }),
+        updated(table, { id: 1, state: 'open' }, { state: 'used' }),
+      ],
+    });
+    notes.learn(write, times(1));
+    notes.run({ write, sent: [write, write] }, times(inTurn));
+    const plan = { write, sent: [write, write], action: at('hold', call(`UPDATE ${table}`)) };
+    for (let runs = 0; runs < 2; runs += 1) notes.run(plan, times(atOnce));
+    notes.run({ write, sent: [write] }, times(1));
+  }
+  expect(writeFindingsOf(writeRowsOf(notes.experiments, 0))).toHaveLength(count);
+});

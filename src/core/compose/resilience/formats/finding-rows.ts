@@ -85,7 +85,8 @@ function settingText(advice: ServiceSetting, { isVerbose, isBrief }: RowOptions)
 export function ignoreOffer({ kind, weaknesses, writes }: Finding): string[] {
   if (
     writes &&
-    kind === 'repeated-write' &&
+    (kind === 'repeated-write' || kind === 'race') &&
+    writes.differences.length > 0 &&
     writes.differences.every(({ op, table }) => op === 'call' && table.startsWith('POST /'))
   )
     return ignoreOptions(

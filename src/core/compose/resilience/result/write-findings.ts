@@ -1,7 +1,8 @@
 /** Groups the weak spots of a sandbox's writes by their cause. Pure. */
 import { edgeText } from '../edge.ts';
 import { columnOf } from '../experiments/differences.ts';
-import { placeOf } from '../experiments/encode.ts';
+import { placeOf, tableOf } from '../experiments/encode.ts';
+import { isSurplus } from '../experiments/judge.ts';
 import { endsTransaction } from '../experiments/points.ts';
 import { listOf } from '../experiments/write-results.ts';
 import { familyOf, isSameCause, withoutNumber, type WriteRow, type WriteWeakness } from '../experiments/write-row.ts';
@@ -96,13 +97,15 @@ function isSameDamage(a: Sighting, b: Sighting): boolean {
   return isSameCause(a, b, isSameWrite) && (isSameWrite || isAlike);
 }
 
-const countersOf = ({ kind, trigger, remedy, differences }: Sighting): string[] =>
+/** A number that has moved too far only follows a request that got through, unless that request has checked the number itself. */
+const countersOf = ({ kind, trigger, remedy, differences, when }: Sighting): string[] =>
   differences.flatMap((one) =>
     kind === 'race' &&
     !trigger &&
     remedy.text !== 'resilience.write.fix.duplicate' &&
     one.op === 'update' &&
-    (one.expected ?? one.seen)?.by !== undefined
+    (one.expected ?? one.seen)?.by !== undefined &&
+    ((one.expected && !isSurplus(one)) || tableOf({ command: String(when.values?.['previous']) }) === one.table)
       ? columnOf(one, one.column)
       : [],
   );
