@@ -81,8 +81,9 @@ function hidesFailure(one: Cause, before: readonly Cause[]): boolean {
 
 /** A baseline that was written without a sandbox knows no write, so their weak spots are only listed. */
 export function compareWrites(entries: WriteEntries | undefined, { writes = [], sandbox }: ResilienceReport) {
-  const earlier: EarlierWrite[] = Object.entries(entries ?? {}).map(([request, { faults }]) => ({
+  const earlier: EarlierWrite[] = Object.entries(entries ?? {}).map(([request, { changes, faults }]) => ({
     request,
+    changes,
     cells: WRITE_FAULTS.flatMap((fault) => (faults[fault] ? { fault, weaknesses: faults[fault] } : [])),
   }));
   const result = { compared: 0, excluded: 0, worse: [] as Difference[], added: [] as Difference[] };

@@ -50,6 +50,7 @@ function cut(read: typeof price, taken: number): WriteRow[] {
 }
 
 const losing = (...seconds: Second[]) => raced(seconds, { losing: seconds });
+const alsoChanging = (place: string) => (row: WriteRow) => ({ ...row, changes: [...row.changes, place] });
 const narrowed = raced(['users'], { isNarrowed: true });
 
 test.each([
@@ -60,6 +61,7 @@ test.each([
   ['only one write of the pair', losing('reserve'), narrowed, [0, 0, 1]],
   ['one of two races of a write', losing('reserve', 'users'), narrowed, [1, 0, 1]],
   ['a cut of the same read', cut(price, 9), cut(price, 1), [1, 0, 0]],
+  ['a write that lacks another of its tables', cut(price, 9).map(alsoChanging('db: funds')), cut(price, 1), [0, 1, 1]],
   ['only a cut of another read', cut(price, 9), cut(stock, 1), [0, 1, 1]],
 ])('fixed, unconfirmed and open weak spots after a retest with %s', (_, before, writes, counts) => {
   const rows = withRetests(before, writes);

@@ -16,7 +16,11 @@ import type { ResilienceReport } from './report.ts';
 
 type Earlier = Cause & Partial<Conditions>;
 /** What a retest needs to know of an earlier run, or of a baseline. */
-export type EarlierWrite = { request: string; cells: { fault: WriteCell['fault']; weaknesses: readonly Earlier[] }[] };
+export type EarlierWrite = {
+  request: string;
+  changes: readonly string[];
+  cells: { fault: WriteCell['fault']; weaknesses: readonly Earlier[] }[];
+};
 
 /** A run that `--write` has narrowed says nothing about a race with one of the other writes. */
 const lacksPartner = (rows: readonly WriteRow[], { requests = [] }: Earlier): boolean =>
@@ -42,13 +46,18 @@ function whyNotFixed(
   { changes, raced = [], transient = [], reads }: WriteRow,
   cell: WriteCell,
   { kind, places, trigger, shownBy }: Earlier,
+  earlierChanges: readonly string[],
 ): ResilienceMessage | null {
   if (hasLostVerdict(cell)) return cell.said[0] ?? null;
   if (reads && shownBy?.every((read) => !reads.includes(read)))
     return message('resilience.write.unconfirmed.places', { names: shownBy.join(', ') });
   // A lock or a cache is no part of the normal outcome, nor need the table of a failed read be.
-  if (['left-key', 'left-row', 'left-entry', 'fallback'].includes(trigger ?? '')) return null;
-  const gone = places.filter((place) => ![...changes, ...transient, ...(kind === 'race' ? raced : [])].includes(place));
+  const own = ['left-key', 'left-row', 'left-entry', 'fallback'].includes(trigger ?? '') ? [] : places;
+  // Without one of its other tables, it may be another write to the same route. A queue has no table.
+  const needed = new Set([...own, ...earlierChanges.filter((place) => place.includes(': '))]);
+  const gone = [...needed].filter(
+    (place) => ![...changes, ...transient, ...(kind === 'race' ? raced : [])].includes(place),
+  );
   return gone.length > 0 ? message('resilience.write.unconfirmed.places', { names: gone.join(', ') }) : null;
 }
 
@@ -70,6 +79,7 @@ export const withRetests = (earlier: readonly EarlierWrite[], rows: readonly Wri
   rows.map((row) => {
     const shown = [...weaknessesOf([row], row.request), ...newInNamesakes(earlier, rows, row)];
     const before = earlier.flatMap(({ request, cells }) => (request === row.request ? cells : []));
+    const { changes = [] } = earlier.find(({ request }) => request === row.request) ?? {};
     const cells = row.cells.map((cell) => {
       const retested = before
         .flatMap(({ fault, weaknesses }) => (fault === cell.fault ? weaknesses : []))
@@ -79,7 +89,7 @@ export const withRetests = (earlier: readonly EarlierWrite[], rows: readonly Wri
           const reason =
             cell.state === 'weak'
               ? message('resilience.unconfirmed.hidden')
-              : (whyNotFixed(row, cell, cause) ?? missingConditionOf(row.request, cell, cause));
+              : (whyNotFixed(row, cell, cause, changes) ?? missingConditionOf(row.request, cell, cause));
           return { kind, places, ...(reason && { reason }) };
         });
       return retested.length === 0 ? cell : { ...cell, retested };
