@@ -8,6 +8,7 @@ import { ReportedError } from '#protocol/errors.ts';
 import type { Client, OpenProjectInput } from '#contract/contract.ts';
 import { resilienceStart, type ResilienceStart, type ResilienceState } from '#contract/resilience-schema.ts';
 import { parseDuration, parseNames, throwUsageError } from '#core/shared/input/parse-values.ts';
+import { GAP } from '#core/compose/resilience/formats/credentials.ts';
 import { FAULTS } from '#core/compose/resilience/planning/faults.ts';
 import { gapOfRate } from '#core/compose/resilience/planning/request-rate.ts';
 import { FAULT_NAMES, type AnyFault } from '#core/compose/resilience/recording/events.ts';
@@ -174,8 +175,8 @@ async function runOrReplay(
   const report = replay(readRecording(bytes, file));
   if ([...report.faults, ...(report.sandbox?.faults ?? [])].some((fault) => options.faults?.includes(fault) === false))
     throwUsageError(REPLAYS_ALL);
-  // Without the flag, a finding's command would repeat its writes on the user's own data.
-  return printerFor({ ...options, ...(report.sandbox && { sandbox: true }) })(report);
+  // Without the flag, a finding's command would repeat its writes on the user's own data. A recording lacks the smoke test's command.
+  return printerFor({ ...options, ...(report.sandbox && { sandbox: true, learnFrom: GAP }) })(report);
 }
 
 function parseArrivalTimeout(text: string | undefined): number | undefined {
