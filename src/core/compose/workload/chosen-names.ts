@@ -1,12 +1,26 @@
-/** Finds the path segments that name a record of the smoke test, which may choose another name in each run. Pure. */
-import { isFreeText, type BodyField } from './body-fields.ts';
+/** Finds the path segments that name a record of the smoke test, which may get another name in each run. Pure. */
+import { isStateName } from '#protocol/row-state.ts';
 import { fieldsIn, pathOf, slugOf, type Captured } from './learned-requests.ts';
+import { valuesIn } from './response-values.ts';
 
-/** A single word in another field is more likely a kind or a state, which a route may have too. */
-const mayBeName = (field: BodyField): boolean => isFreeText(field) || /[-\d]/.test(field.value);
+/** `body`, an envelope and the field. What lies deeper describes other records. */
+const DEPTH_MAX = 3;
+
+/** The values that a request and its response give to a new record. Only the last segment of a redirect can be one. */
+function namesIn(captured: Captured): string[] {
+  const { body = [], location = [] } = Object.groupBy(valuesIn(captured.response), ({ path }) => path[0] ?? '');
+  const returned = body.flatMap(({ path, value, isLink }) =>
+    isLink || path.length > DEPTH_MAX ? [] : { name: path.at(-1) ?? '', value },
+  );
+  const fields = [...fieldsIn(captured), ...returned].filter(({ name }) => !isStateName(name));
+  const isCreated = captured.status === 201;
+  return [...fields, ...(isCreated ? location.filter(({ isLink }) => isLink).slice(-1) : [])].map(({ value }) =>
+    slugOf(value),
+  );
+}
 
 /**
- * Each request with a number in place of the names that earlier ones have stored, so that its label masks them. A word that a
+ * Each request with a number in place of the names that it or an earlier one has stored, so that its label masks them. A word that a
  * path has had before is a part of the route.
  */
 export function withoutChosenNames(
@@ -15,11 +29,18 @@ export function withoutChosenNames(
   const [names, words] = [new Set<string>(), new Set([''])];
   return steps.map(({ captured, appended }) => {
     if (captured === null) return null;
-    const segments = pathOf(captured).split('/');
-    const path = segments.map((segment) => (names.has(slugOf(segment)) ? '1' : segment)).join('/');
+    const [path, own] = [pathOf(captured), appended.length > 0 ? namesIn(captured) : []];
+    const segments = path.replace(/\/$/, '').split('/');
+    const [previous = '', last = ''] = segments.slice(-2).map(slugOf);
+    // A PUT may choose the name of its new record in its path.
+    if (captured.method === 'PUT' && previous !== '' && own.includes(last) && !words.has(last)) names.add(last);
+    // What follows a record in the path of a POST is an action or a list.
+    const endsWithWord = captured.method === 'POST' && (names.has(previous) || !/^[a-z]+$/.test(previous));
+    const masked = segments.map((segment, index) =>
+      names.has(slugOf(segment)) && !(endsWithWord && index === segments.length - 1) ? '1' : segment,
+    );
     for (const segment of segments) words.add(slugOf(segment));
-    const texts = appended.length > 0 ? fieldsIn(captured).filter(mayBeName) : [];
-    for (const { value } of texts) if (!words.has(slugOf(value))) names.add(slugOf(value));
-    return { ...captured, target: path + captured.target.slice(pathOf(captured).length) };
+    for (const name of own) if (!words.has(name)) names.add(name);
+    return { ...captured, target: masked.join('/') + captured.target.slice(segments.join('/').length) };
   });
 }

@@ -3,7 +3,7 @@ import { compareResponse } from '#core/compose/resilience/recording/response-cla
 import { englishText } from '#core/compose/resilience/texts/texts.ts';
 import type { Captured } from '#core/compose/workload/learned-requests.ts';
 import type { Step } from './journey.ts';
-import { possibleQueriesIn, refusedIn, writesOf } from './learned-writes.ts';
+import { possibleQueriesIn, refusedIn, whyUnmatched, writesOf } from './learned-writes.ts';
 
 function step(line: string, changed: string[] = [], appended: string[] = [], body = '{"text":"a"}'): Step {
   const [method = '', target = ''] = line.split(' ');
@@ -39,22 +39,50 @@ test.each([
   expect(rowsOf([order(jobTables, call), order(['invoices'], 'INSERT orders')])).toHaveLength(rows);
 });
 
+function creating(line: string, sent: object, returned: object = {}): Step {
+  const one = step(line, ['projects'], ['projects'], JSON.stringify(sent));
+  Object.assign(one.captured?.response ?? {}, { body: JSON.stringify(returned) });
+  return one;
+}
+
 test.each([
-  ['s43', 's43'],
-  ['Brave Otter', 'brave-otter'],
-  ['garden', 'garden'],
-])('a label masks the name %s that the smoke test has chosen, so that the next run has the same', (name, slug) => {
-  const create = step(
-    'POST /projects',
-    ['projects'],
-    ['projects'],
-    JSON.stringify({ name, title: 'Projects', kind: 'issues' }),
-  );
-  const steps = [create, step(`POST /projects/${slug}/issues?draft=1`, ['issues'])];
-  const [, label = ''] = rowsOf(steps);
-  expect(label).toMatch(/^POST web:80\/projects\/\*\/issues/);
-  expect(rowsOf(steps, [label])[1]).toBe(label);
-  expect(rowsOf(steps, [`POST /projects/${slug}/issues`])[1]).toBe(label);
+  ['s43', { name: 's43' }, {}],
+  ['brave-otter', { name: 'Brave Otter', title: 'Projects' }, {}],
+  ['garden', { tag: 'garden', title: 'Issues' }, {}],
+  ['senor-muller', { name: 'Señor Müller' }, { project: { slug: 'senor-muller' } }],
+  ['sugrvo', {}, { code: 'sugrvo' }],
+])('a label masks the name %s of a new record, so that the next run has the same', (slug, sent, returned) => {
+  const steps = [creating('POST /projects', sent, returned), step(`POST /projects/${slug}/issues`, ['issues'])];
+  const label = 'POST web:80/projects/*/issues';
+  for (const patterns of [[], [label], [`POST /projects/${slug}/issues`]])
+    expect(rowsOf(steps, patterns)[1]).toBe(label);
+});
+
+test.each([
+  ['a name that a PUT chooses', [creating('PUT /things/silver', {}, { key: 'silver' })], 'PUT web:80/things/*'],
+  ['no route of a PUT', [creating('PUT /profile', {}, { type: 'profile' })], 'PUT web:80/profile'],
+  [
+    'the name to which a form posts',
+    [creating('POST /posts', { slug: 'garden' }), step('POST /posts/garden/')],
+    'POST web:80/posts/*/',
+  ],
+  [
+    'no state',
+    [creating('POST /orders', {}, { status: 'open' }), step('DELETE /orders/open')],
+    'DELETE web:80/orders/open',
+  ],
+])('a label masks %s', (_, steps, label) => {
+  expect(rowsOf(steps).at(-1)).toBe(label);
+});
+
+test.each([
+  ['choose two methods', 'method', ['card', 'bank', 'card'], 2],
+  ['have two names', 'name', ['card', 'bank'], 1],
+  ['have two references', 'reference', ['a17', 'b23'], 1],
+  ['have many colours', 'colour', ['red', 'green', 'blue', 'black'], 1],
+])('the rows of payments to one route that %s', (_, name, values, rows) => {
+  const pay = (value: string) => step('POST /payments', ['payments'], ['payments'], JSON.stringify({ [name]: value }));
+  expect(rowsOf(values.map(pay))).toHaveLength(rows);
 });
 
 test('a word that the label masks tells two writes apart, and an id does not', () => {
@@ -169,4 +197,13 @@ test('a write that ends at the login has a row if it has changed something, and 
 
 test('an update does not stand for a removal', () => {
   expect(rowsOf([[], ['lines']].map((removed) => ({ ...step('PUT /cart', ['lines']), removed })))).toHaveLength(2);
+});
+
+test('a pattern without a write names the requests that were refused', () => {
+  const refused = step('POST /orders');
+  Object.assign(refused.captured ?? {}, { status: 403 });
+  expect([[], [refused]].map((steps) => whyUnmatched(['POST /orders'], steps))).toEqual([
+    'no learned write matches POST /orders',
+    'no learned write matches POST /orders; these did not succeed in the smoke test: POST web:80/orders',
+  ]);
 });

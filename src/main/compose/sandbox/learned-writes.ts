@@ -5,6 +5,7 @@ import { message, type ResilienceMessage } from '#core/compose/resilience/messag
 import type { HttpResponse } from '#core/compose/resilience/recording/response-classifier.ts';
 import { templateOf } from '#core/compose/workload/carried-values.ts';
 import { withoutChosenNames } from '#core/compose/workload/chosen-names.ts';
+import { choicesOf } from '#core/compose/workload/choices.ts';
 import { hasOwnIdentity, hasExpiringSignature } from '#core/compose/workload/delivery-identity.ts';
 import { parseJson } from '#core/compose/workload/json-text.ts';
 import {
@@ -153,11 +154,15 @@ function labelled(steps: readonly Step[]): { step: Step; label: string; shown: s
       ),
     ),
   );
+  const choices = new Map(
+    [...Map.groupBy(steps, (_, index) => labels[index]).values()].flatMap((same) => [...choicesOf(same)]),
+  );
   const kept = new Map<string, Step[]>();
   return steps.map((step, index) => {
     const label = labels[index] ?? '';
     const earlier = kept.get(label) ?? [];
-    if (earlier.some((first) => standsFor(first, step))) return { step, label, shown: null };
+    if (earlier.some((first) => choices.get(first) === choices.get(step) && standsFor(first, step)))
+      return { step, label, shown: null };
     kept.set(label, [...earlier, step]);
     return { step, label, shown: earlier.length === 0 ? label : `${label} (${earlier.length + 1})` };
   });
@@ -179,6 +184,11 @@ export function refusedIn(steps: readonly Step[]): string[] {
   return [...Map.groupBy(sent.filter(addressIn), labelOf)].flatMap(([label, same]) =>
     same.every((one) => kindOf(one) === 'unsuccessful' && !tested.has(one)) ? label : [],
   );
+}
+
+export function whyUnmatched(patterns: readonly string[], steps: readonly Step[]): string {
+  const refused = refusedIn(steps).join(', ');
+  return `no learned write matches ${patterns.join(', ')}${refused && `; these did not succeed in the smoke test: ${refused}`}`;
 }
 
 /** Adds the reads and logins to `writes`, since they begin sessions and supply tokens. */

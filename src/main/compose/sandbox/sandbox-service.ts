@@ -19,7 +19,7 @@ import type { ResilienceOptions } from '../resilience/run-resilience.ts';
 import { possibleCallbacksIn } from './callbacks.ts';
 import { Gates } from './gates.ts';
 import { Journey } from './journey.ts';
-import { seenIn, writesOf, type LearnedWrite } from './learned-writes.ts';
+import { seenIn, whyUnmatched, writesOf, type LearnedWrite } from './learned-writes.ts';
 import { namedWrites } from './named-writes.ts';
 import { chooseTraffic } from './outage-traffic.ts';
 import { possibleRivalsIn } from './rival-reads.ts';
@@ -108,7 +108,7 @@ export class SandboxService {
       const unmatched = sandbox.writes.filter(
         (pattern) => ![...writes, ...rivals, ...callbacks].some(({ patterns }) => patterns.includes(pattern)),
       );
-      if (unmatched.length > 0) throwUsageError(`no learned write matches ${unmatched.join(', ')}`);
+      if (unmatched.length > 0) throwUsageError(whyUnmatched(unmatched, journey.steps));
       assessment = await runExperiments(
         options,
         { project: session.project.name, stores, gates, services, journey },
