@@ -32,10 +32,11 @@ export function withoutChosenNames(
     const [path, own] = [pathOf(captured), appended.length > 0 ? namesIn(captured) : []];
     const segments = path.replace(/\/$/, '').split('/');
     const [previous = '', last = ''] = segments.slice(-2).map(slugOf);
+    const followsList = /^[a-z]+$/.test(previous) && !names.has(previous);
     // A PUT may choose the name of its new record in its path.
-    if (captured.method === 'PUT' && previous !== '' && own.includes(last) && !words.has(last)) names.add(last);
+    if (captured.method === 'PUT' && followsList && own.includes(last) && !words.has(last)) names.add(last);
     // What follows a record in the path of a POST is an action or a list.
-    const endsWithWord = captured.method === 'POST' && (names.has(previous) || !/^[a-z]+$/.test(previous));
+    const endsWithWord = captured.method === 'POST' && !followsList;
     const masked = segments.map((segment, index) =>
       names.has(slugOf(segment)) && !(endsWithWord && index === segments.length - 1) ? '1' : segment,
     );

@@ -60,6 +60,7 @@ test.each([
 
 test.each([
   ['a name that a PUT chooses', [creating('PUT /things/silver', {}, { key: 'silver' })], 'PUT web:80/things/*'],
+  ['no part of a record', [creating('PUT /users/7/avatar', {}, { name: 'avatar' })], 'PUT web:80/users/*/avatar'],
   ['no route of a PUT', [creating('PUT /profile', {}, { type: 'profile' })], 'PUT web:80/profile'],
   [
     'the name to which a form posts',
