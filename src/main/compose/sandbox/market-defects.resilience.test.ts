@@ -17,6 +17,8 @@ test(
       'POST /orders kill',
       'POST /orders/*/pay twice',
       'POST /orders/*/pay pair',
+      'POST /orders (2) cut',
+      'POST /orders (2) kill',
       'POST /orders/*/cancel twice',
       'POST /orders/*/cancel pair',
       'POST /transfers cut',

@@ -9,7 +9,7 @@ test('accuses no correct design', { tags: ['slow', 'postgres'], timeout: RUN_LIM
   const report = await market.test('--faults', 'cut,twice,pair,kill');
   expect([report.findings, checksIn(report, 'unclear')]).toEqual([[], []]);
   const passed = checksIn(report, 'fine');
-  expect(passed.filter((check) => / (?:cut|twice)$/.test(check))).toHaveLength(2 * 28);
+  expect(passed.filter((check) => / (?:cut|twice)$/.test(check))).toHaveLength(2 * 29);
   expect(passed).toEqual(
     expect.arrayContaining([
       'POST /orders/*/cancel pair',

@@ -62,6 +62,13 @@ test.each([
   ['one of two races of a write', losing('reserve', 'users'), narrowed, [1, 0, 1]],
   ['a cut of the same read', cut(price, 9), cut(price, 1), [1, 0, 0]],
   ['a write that lacks another of its tables', cut(price, 9).map(alsoChanging('db: funds')), cut(price, 1), [0, 1, 1]],
+  ['a write that no longer sets a cache', cut(price, 9).map(alsoChanging('redis: price')), cut(price, 1), [1, 0, 0]],
+  [
+    'one write fewer on its route',
+    [...cut(price, 9), { ...cut(price, 1)[0], request: 'POST /buy (2)' } as WriteRow],
+    cut(price, 1),
+    [0, 1, 1],
+  ],
   ['only a cut of another read', cut(price, 9), cut(stock, 1), [0, 1, 1]],
 ])('fixed, unconfirmed and open weak spots after a retest with %s', (_, before, writes, counts) => {
   const rows = withRetests(before, writes);

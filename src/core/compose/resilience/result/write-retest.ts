@@ -53,8 +53,9 @@ function whyNotFixed(
     return message('resilience.write.unconfirmed.places', { names: shownBy.join(', ') });
   // A lock or a cache is no part of the normal outcome, nor need the table of a failed read be.
   const own = ['left-key', 'left-row', 'left-entry', 'fallback'].includes(trigger ?? '') ? [] : places;
-  // Without one of its other tables, it may be another write to the same route. A queue has no table.
-  const needed = new Set([...own, ...earlierChanges.filter((place) => place.includes(': '))]);
+  // Without another table of that store, it may be another write to the same route.
+  const stores = places.map((place) => `${place.split(': ')[0]}: `);
+  const needed = new Set([...own, ...earlierChanges.filter((place) => stores.some((one) => place.startsWith(one)))]);
   const gone = [...needed].filter(
     (place) => ![...changes, ...transient, ...(kind === 'race' ? raced : [])].includes(place),
   );
@@ -74,6 +75,19 @@ const newInNamesakes = (earlier: readonly EarlierWrite[], rows: readonly WriteRo
       ),
     );
 
+/** If a step has been dropped, the next one of its label has taken its number. */
+function lostNamesakeOf(
+  earlier: readonly EarlierWrite[],
+  rows: readonly WriteRow[],
+  row: WriteRow,
+): ResilienceMessage | undefined {
+  const lost = earlier.find(
+    ({ request }) =>
+      withoutNumber(request) === withoutNumber(row.request) && rows.every((one) => one.request !== request),
+  );
+  return lost && message('resilience.write.unconfirmed.places', { names: lost.request });
+}
+
 /** Marks the cells with the earlier weak spots that they no longer show. */
 export const withRetests = (earlier: readonly EarlierWrite[], rows: readonly WriteRow[]): WriteRow[] =>
   rows.map((row) => {
@@ -89,7 +103,9 @@ export const withRetests = (earlier: readonly EarlierWrite[], rows: readonly Wri
           const reason =
             cell.state === 'weak'
               ? message('resilience.unconfirmed.hidden')
-              : (whyNotFixed(row, cell, cause, changes) ?? missingConditionOf(row.request, cell, cause));
+              : (lostNamesakeOf(earlier, rows, row) ??
+                whyNotFixed(row, cell, cause, changes) ??
+                missingConditionOf(row.request, cell, cause));
           return { kind, places, ...(reason && { reason }) };
         });
       return retested.length === 0 ? cell : { ...cell, retested };
