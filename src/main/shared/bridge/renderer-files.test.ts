@@ -61,9 +61,9 @@ test.each(['/absent.js', '/assets/absent.css', '/assets.js', '/../index.html'])(
 
 test("serves the guide's screenshots from an npm package, which has them only in docs", async () => {
   mkdirSync(path.join(folder, 'docs/pages'), { recursive: true });
-  for (const file of ['pages/load.jpg', 'other.jpg', 'finding.png'])
+  for (const file of ['pages/load.jpg', 'other.jpg', 'finding.png', 'scenario.schema.json'])
     writeFileSync(path.join(folder, 'docs', file), 'image');
   const statusOf = async (url: string) => (await readRendererFile(path.join(folder, 'out/renderer'), url)).status;
   expect([await statusOf('/guide/pages/load.jpg'), await statusOf('/guide/other.jpg')]).toEqual([200, 404]);
-  expect(await statusOf('/guide/finding.png')).toBe(200);
+  expect([await statusOf('/guide/finding.png'), await statusOf('/guide/scenario.schema.json')]).toEqual([200, 200]);
 });

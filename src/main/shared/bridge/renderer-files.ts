@@ -79,12 +79,12 @@ export async function readRendererFile(folder: string, urlPath: string): Promise
   return { status: 200, headers, body };
 }
 
-/** The npm package holds the guide's screenshots only once, among its sources in `docs`. */
+/** The npm package holds the guide's screenshots and its schema only once, among its sources in `docs`. */
 async function readBuilt(folder: string, name: string) {
   const built = await readFile(path.join(folder, name)).catch(nullIfMissing);
-  const screenshot = /^guide\/(pages\/[\w-]+\.\w+|[\w-]+\.png)$/.exec(name)?.[1];
-  if (built !== null || screenshot === undefined) return built;
-  return readFile(path.join(folder, '../../docs', screenshot)).catch(nullIfMissing);
+  const source = /^guide\/(pages\/[\w-]+\.\w+|[\w-]+\.(?:png|schema\.json))$/.exec(name)?.[1];
+  if (built !== null || source === undefined) return built;
+  return readFile(path.join(folder, '../../docs', source)).catch(nullIfMissing);
 }
 
 function nullIfMissing(error: unknown): null {
