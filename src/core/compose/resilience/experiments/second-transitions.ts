@@ -14,8 +14,8 @@ type Moved = { column: string; by: number; records: string[]; addsRows: boolean 
 /** One write with its changes, and what each step of the smoke test has lowered and changed. */
 type Sent = { rows: readonly RowChange[]; request: string; steps: readonly (Moves & { changed?: string[] })[] };
 
-/** A number in a query, a form or JSON, with the name of its field if it has one. */
-const NAMED_NUMBER = /(?:(\w+)"?\s*[:=]\s*"?)?\b(\d+(?:\.\d+)?)\b/g;
+/** A number in a query, a form or JSON, with the name of its field if it has one. The first `\b` keeps a long word from taking quadratic time. */
+const NAMED_NUMBER = /(?:\b(\w+)"?\s*[:=]\s*"?)?\b(\d+(?:\.\d+)?)\b/g;
 
 const isEqual = (value: unknown, by: number): boolean => Math.abs(Math.abs(Number(value)) - Math.abs(by)) < EPSILON;
 
