@@ -78,6 +78,13 @@ test.each([
   expect(compareWrites(writeEntriesOf(before), { writes } as ResilienceReport)).toMatchObject({ fixed, unconfirmed });
 });
 
+test('a second retest does not confirm what the first could not', () => {
+  const before = cut(price, 9).map(alsoChanging('db: funds'));
+  const first = withRetests(before, cut(price, 1));
+  const { fixed, unconfirmed } = retestedWrites(withRetests([...first, ...stillOpen(before, first)], cut(price, 1)));
+  expect([fixed.length, unconfirmed.length]).toEqual([0, 1]);
+});
+
 test('a finding says how its two requests differ', () => {
   expect(writeFindingsOf(losing('fields'))[0]?.seen).toContainEqual(message('resilience.write.setup.fields'));
 });

@@ -93,7 +93,8 @@ export const withRetests = (earlier: readonly EarlierWrite[], rows: readonly Wri
   rows.map((row) => {
     const shown = [...weaknessesOf([row], row.request), ...newInNamesakes(earlier, rows, row)];
     const before = earlier.flatMap(({ request, cells }) => (request === row.request ? cells : []));
-    const { changes = [] } = earlier.find(({ request }) => request === row.request) ?? {};
+    // The last run's row may already be that of the other write.
+    const changes = earlier.flatMap((one) => (weaknessesOf([one], row.request).length > 0 ? one.changes : []));
     const cells = row.cells.map((cell) => {
       const retested = before
         .flatMap(({ fault, weaknesses }) => (fault === cell.fault ? weaknesses : []))
