@@ -108,11 +108,11 @@ export function compareWrites(entries: WriteEntries | undefined, { writes = [], 
       else if (!isListed) result.added.push({ ...check, said: message('resilience.baseline.added') });
     }
   }
-  for (const { request, cells } of earlier) {
+  for (const { request, changes, cells } of earlier) {
     const row = writes.find((one) => one.request === request);
     // A queue is listed by its store alone.
     const places = (row?.changes ?? []).flatMap((place) => [place, place.split(': ')[0]]);
-    const gone = entries?.[request]?.changes.filter((place) => !places.includes(place)).join(', ');
+    const gone = changes.filter((place) => !places.includes(place)).join(', ');
     for (const { fault } of cells) {
       const cell = row?.cells.find((one) => one.fault === fault);
       const check = { edge: request, fault };
