@@ -97,13 +97,14 @@ test('a learned write is tested, fixed and retested @docker @resilience', async 
     await expect(summary).toContainText([/^1 write/, /^web → apiCut$/, /^Only a service that does not recover$/]);
     await page.getByRole('button', { name: 'Run the test' }).click();
     await expect(finding.getByRole('button', { name: 'Retest' })).toBeEnabled();
+    await expect(finding).toContainText('stored more than once in web: GET /bookings');
   });
 
   await test.step('Retest applies the fix, and counts again', async () => {
     const source = path.join(folder, 'seats.mjs');
     writeFileSync(source, readFileSync(source, 'utf8').replace("'POST')", "'POST' && !bookings.includes(name))"));
     await finding.getByRole('button', { name: 'Retest' }).click();
-    await expect(page.getByText(/^Fixed: (\d+) of \1 acknowledged writes stored exactly once/)).toBeVisible();
+    await expect(page.getByRole('main')).toContainText(/Fixed: (\d+) of \1 acknowledged writes stored exactly once/);
     await expect(page.getByText('Restarted seats: seats.mjs changed.')).toBeVisible();
     await expect(finding).toBeHidden();
   });

@@ -64,6 +64,8 @@ const EXPECTED: Record<string, [destinations: string[], ...checks: string[]]> = 
   'drops-without-fault': [['db: orders', 'db: receipts'], 'api → db cut: lost-work 3, partial-write 2'],
   // A payment is retried without a key. The read lists only orders, so the packets decide.
   'charges-twice': [['api: GET /orders', 'db: orders'], 'api → pay cut: repeated-write'],
+  // `examples/tickets` with its fix. The calls behind the first reads were reported after the learning had ended.
+  'reads-reported-late': [['web: GET /bookings?name=…'], 'web → api cut: cleared'],
   // Each order has two items without a mark. The first run left 100 orders and 194 items.
   'items-after-order': [['db: items', 'db: orders'], 'api → db cut: partial-write 3'],
   'items-in-transaction': [['db: items', 'db: orders'], 'api → db cut: cleared'],

@@ -96,6 +96,7 @@ export class Assessment {
       this.writePath = writePath(this.normal, this.audit.writers);
       this.audit.brokers = brokersOn(this.writePath);
     } else if (event.type === 'learned' || event.type === 'settled') this.#followAudit();
+    else if (event.type === 'calls') this.#followLateReads(event);
     else if (event.type === 'trial') this.#begin(event);
     else if (event.type === 'exited' && !event.isRequested) this.#attributeExit(event);
     else if (event.type === 'repair') this.#attributeRepair(event);
@@ -213,6 +214,14 @@ export class Assessment {
     if (audit.requests.length > 0)
       plan.killed ??= plan.services.filter((service) => audited.some(({ from }) => from === service));
     this.version += 1;
+  }
+
+  /** A tap that has stalled reports the reads of the learning after its end. Once a check has ended, they may be forgotten. */
+  #followLateReads({ calls }: EventOf<'calls'>): void {
+    const endMs = this.audit.reference?.endMs ?? -Infinity;
+    if (this.#checked.size > 0 || calls.every(({ startMs }) => startMs > endMs)) return;
+    this.#read = null;
+    this.#followAudit();
   }
 
   #usagesOf(subject: ServiceEdge): Usage[] {

@@ -12,7 +12,7 @@ import type { Audit } from '../audit/audit.ts';
 import { recoveredMs, type Gauge } from '../audit/ledger.ts';
 import { placeKey, type ReadingScope } from '../recording/reading.ts';
 import { BACKLOG_MS, talliesOf, type Tally } from '../audit/tally.ts';
-import { maxOf } from '../facts/calls.ts';
+import { maxOf, REPORTED_WITHIN_MS } from '../facts/calls.ts';
 import { sendToOneReplica, suspectsFor } from './one-replica.ts';
 import type { Procedure, Run } from './run.ts';
 
@@ -118,6 +118,8 @@ export function* learn(run: Run): Procedure {
     if (hasSteps(run)) yield* prepareBurst(run, own, scope());
     yield* settle(yield* sendToOneReplica(run, own, suspects));
   }
+  // The calls behind a `--read` show which connections it audits, and so which services are killed.
+  if (ledger.places.some(({ place }) => place.kind === 'request')) yield* run.wait(REPORTED_WITHIN_MS);
   run.record({ type: 'learned' });
 }
 
