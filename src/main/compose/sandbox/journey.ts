@@ -32,6 +32,8 @@ export type Step = Moves & {
   /** The keys of its own write calls, and the tables to which jobs have written meanwhile. */
   ownCalls?: string[];
   jobTables?: string[];
+  /** The services to which its own write calls have gone. */
+  callees?: string[];
   /** Set if only jobs have written meanwhile. */
   isIdle?: boolean;
   records?: StoredRecords;
@@ -259,7 +261,9 @@ export class Journey {
     step.removed = step.changed.filter((place) => changes.every((row) => row.after === null || placeOf(row) !== place));
     Object.assign(step, { renewed: renewedIn(changes, tomorrow()), ...movesIn(changes) });
     const calls = this.calls.slice(earlierCalls).map(({ call }) => call);
-    step.ownCalls = [...new Set(calls.filter(({ isJob }) => !isJob).map(callKey))].toSorted();
+    const own = calls.filter(({ isJob }) => !isJob);
+    step.ownCalls = [...new Set(own.map(callKey))].toSorted();
+    step.callees = [...new Set(own.map(({ to }) => to))];
     step.jobTables = [...new Set(calls.filter(({ isJob }) => isJob).map(placeUsedBy))];
     step.isIdle = this.#writtenMs < (step.sentMs ?? 0);
     this.#state = await this.#stores.save();

@@ -80,10 +80,19 @@ test.each([
   ['choose two methods', 'method', ['card', 'bank', 'card'], 2],
   ['have two names', 'name', ['card', 'bank'], 1],
   ['have two references', 'reference', ['a17', 'b23'], 1],
-  ['have many colours', 'colour', ['red', 'green', 'blue', 'black'], 1],
+  ['have many colours', 'colour', ['red', 'green', 'blue', 'black', 'white'], 3],
+  ['have a keyword, and then another text', 'method', ['card', 'bank', 'Card 2'], 2],
+  ['differ in a flag', 'express', [false, true, true], 2],
+  ['differ in a number', 'amount', [5, 500], 1],
 ])('the rows of payments to one route that %s', (_, name, values, rows) => {
   const pay = (value: string) => step('POST /payments', ['payments'], ['payments'], JSON.stringify({ [name]: value }));
   expect(rowsOf(values.map(pay))).toHaveLength(rows);
+});
+
+test('a write has its own row if it calls a service that the first of its route did not', () => {
+  const order = (callees: string[]): Step => ({ ...step('POST /orders', ['orders'], ['orders']), callees });
+  expect(rowsOf([order(['db']), order(['db', 'mail']), order(['mail', 'db'])])).toHaveLength(2);
+  expect(rowsOf([order(['db', 'mail']), order(['db'])])).toHaveLength(1);
 });
 
 test('a word that the label masks tells two writes apart, and an id does not', () => {

@@ -128,7 +128,7 @@ const isBehind = (step: Step, other: Step): boolean =>
 
 /**
  * One form may create a page and edit it. The two differ in whether they add a row to its table, or remove one. One route may pay an order
- * and cancel it, which differ in their transitions.
+ * and cancel it, which differ in their transitions. Only a large order may send a mail, which changes no table.
  */
 function standsFor(first: Step, other: Step): boolean {
   const isSameCode = isBehind(first, other) || isBehind(other, first);
@@ -139,6 +139,7 @@ function standsFor(first: Step, other: Step): boolean {
     first.removed?.includes(place) === other.removed?.includes(place);
   return (
     wordsOf(first) === wordsOf(other) &&
+    (other.callees ?? []).every((one) => first.callees?.includes(one)) &&
     (other.transitions ?? []).every((one) => first.transitions?.includes(one)) &&
     other.changed.every((place) => byJobs.includes(place) || isSame(place))
   );
