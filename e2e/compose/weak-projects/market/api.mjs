@@ -204,8 +204,12 @@ const routes = {
     }),
 };
 
+let posts = 0;
+const isThrottled = ({ method }) => method === 'POST' && (posts += 1) % Number(process.env.RATE_LIMIT) === 0;
+
 http
   .createServer(async (request, response) => {
+    if (isThrottled(request)) return void response.writeHead(429).end();
     const [, id] = /^\/\w+\/([\da-f-]+)(?:\/|$)/.exec(request.url) ?? [];
     const route = routes[`${request.method} ${id ? request.url.replace(id, '*') : request.url}`] ?? (() => [404]);
     const [status, body = {}, headers = {}] = await text(request)

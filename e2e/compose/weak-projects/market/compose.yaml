@@ -6,6 +6,7 @@ x-node: &node
   environment:
     FIXED: '${FIXED:-}'
     ON_LOSS: '${ON_LOSS:-}'
+    RATE_LIMIT: '${RATE_LIMIT:-}'
     DATABASE_URL: 'postgres://market:test@db/postgres'
     BILLING_SECRET: whsec_test
 

@@ -28,6 +28,8 @@ import { readNameOf, Writes } from './writes.ts';
 
 /** For the estimate, until the first check has been timed. */
 const CHECK_MS = 4_000;
+/** This note explains why a run is slow, so it cannot wait for the report. */
+const THROTTLED = 'resilience.write.throttled';
 
 export type Site = { project: string; stores: TrackedStores; gates: Gates; services: Services; journey: Journey };
 
@@ -83,6 +85,7 @@ export async function runExperiments(
     ...numbersOf(site.journey.steps),
     ...describeWrites(bench.writes),
   });
+  bench.writes.onThrottled = noteEachServiceOnce(record);
   for (const note of openingNotesOf(site)) record({ type: 'note', atMs: Date.now(), note });
   for (const [write, { reason }] of writes.entries())
     if (reason !== null) record({ type: 'write-untested', atMs: Date.now(), write, reason });
@@ -114,6 +117,14 @@ async function confirmWrites(
     ...(await confirmRivals(benchFor(rivals), rivals, writes)),
     ...(await missedCallbacksAmong(benchFor([]), callbacks)),
   ];
+}
+
+function noteEachServiceOnce(record: (event: RecordedEvent) => void): (service: string) => void {
+  const noted = new Set<string>();
+  return (service) => {
+    if (!noted.has(service)) record({ type: 'note', atMs: Date.now(), note: message(THROTTLED, { service }) });
+    noted.add(service);
+  };
 }
 
 function openingNotesOf({ stores, journey }: Site): ResilienceMessage[] {
@@ -218,6 +229,7 @@ class Progress {
       of,
       leftMs: Math.round(checkMs * (of - done)),
       report: this.#report,
+      warnings: this.#report.notes.filter(({ text }) => text === THROTTLED),
     });
   }
 }

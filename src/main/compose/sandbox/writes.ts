@@ -72,6 +72,8 @@ export class Writes {
   readonly failing = new Set<number>();
   /** The learned writes whose experiments need ids that no earlier one has had. */
   readonly withFreshIds = new Set<number>();
+  /** Called before each wait for a rate limit. */
+  onThrottled?: (service: string) => void;
   readonly #options: Pick<ResilienceOptions, 'client' | 'signal' | 'expected'>;
   readonly #entries: Entry[];
   /** Files and memory outlast a run, so a retest must not use the same marks. */
@@ -344,6 +346,7 @@ export class Writes {
       const response = await request.fetch(spec, nodes, { signal: timed }).catch(() => null);
       signal.throwIfAborted();
       if (response?.status !== 429 || attempt >= attempts) return response;
+      this.onThrottled?.(request.target.service ?? HOST);
       await delay(THROTTLED_MS, undefined, { signal });
     }
   }

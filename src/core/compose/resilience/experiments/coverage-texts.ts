@@ -95,6 +95,11 @@ export const coverageTexts: Record<ResilienceMessage['text'], Text> = {
     'non testé, faute d’avoir réussi dans le test de fumée : {names}',
     'sin probar, porque no tuvo éxito en la prueba de humo: {names}',
   ],
+  'resilience.write.throttled': [
+    '{service} has responded with 429, and each such request is sent again for up to 90 s. Raise its rate limit for the test',
+    '{service} a répondu 429, et chaque requête ainsi refusée est renvoyée pendant 90 s au plus. Relevez sa limite de débit pour le test',
+    '{service} respondió con 429, y cada petición así rechazada se reenvía durante hasta 90 s. Suba su límite de frecuencia para la prueba',
+  ],
   'resilience.write.disguised': [
     'a response with a success status was taken for a failure, because it had another message: {names}. A client that reads only the status would lose that write',
     'une réponse avec un statut de succès a été prise pour un échec, car elle portait un autre message : {names}. Un client qui ne lit que le statut perdrait cette écriture',
