@@ -67,3 +67,10 @@ test("serves the guide's screenshots from an npm package, which has them only in
   expect([await statusOf('/guide/pages/load.jpg'), await statusOf('/guide/other.jpg')]).toEqual([200, 404]);
   expect([await statusOf('/guide/finding.png'), await statusOf('/guide/scenario.schema.json')]).toEqual([200, 200]);
 });
+
+test('serves the sample recording from an npm package, which has it only among its sources', async () => {
+  mkdirSync(path.join(folder, 'src/renderer/public/recordings'), { recursive: true });
+  writeFileSync(path.join(folder, 'src/renderer/public/recordings/first-look.orrery'), 'events');
+  const { body } = await readRendererFile(path.join(folder, 'out/renderer'), '/recordings/first-look.orrery');
+  expect(String(body)).toBe('events');
+});

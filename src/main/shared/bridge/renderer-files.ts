@@ -79,12 +79,17 @@ export async function readRendererFile(folder: string, urlPath: string): Promise
   return { status: 200, headers, body };
 }
 
-/** The npm package holds the guide's screenshots and its schema only once, among its sources in `docs`. */
+/** The npm package holds the guide's screenshots, its schema and the sample recording only once, among its sources. */
+function sourceOf(name: string): string | undefined {
+  if (name.startsWith('recordings/')) return `src/renderer/public/${name}`;
+  const inDocs = /^guide\/(pages\/[\w-]+\.\w+|[\w-]+\.(?:png|schema\.json))$/.exec(name)?.[1];
+  return inDocs && `docs/${inDocs}`;
+}
+
 async function readBuilt(folder: string, name: string) {
-  const built = await readFile(path.join(folder, name)).catch(nullIfMissing);
-  const source = /^guide\/(pages\/[\w-]+\.\w+|[\w-]+\.(?:png|schema\.json))$/.exec(name)?.[1];
+  const [built, source] = [await readFile(path.join(folder, name)).catch(nullIfMissing), sourceOf(name)];
   if (built !== null || source === undefined) return built;
-  return readFile(path.join(folder, '../../docs', source)).catch(nullIfMissing);
+  return readFile(path.join(folder, '../..', source)).catch(nullIfMissing);
 }
 
 function nullIfMissing(error: unknown): null {
