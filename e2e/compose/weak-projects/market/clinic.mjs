@@ -44,9 +44,11 @@ export const clinicRoutes = {
       await client.query(`begin; ${isFixed ? 'lock table surgeries;' : ''} insert into surgeries default values`);
       const isFree = (await client.query('select id from surgeries')).rowCount === 1;
       await client.query(isFree ? 'commit' : 'rollback');
-      return [isFree ? 201 : 409];
-    } finally {
       client.release();
+      return [isFree ? 201 : 409];
+    } catch (error) {
+      client.release(error);
+      throw error;
     }
   },
 };
