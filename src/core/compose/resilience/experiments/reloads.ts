@@ -1,7 +1,7 @@
-/** Chooses the read before which a write waits, if it reads its row a second time just before it saves it. Pure. */
+/** Chooses the read before which a write waits, if it reads its row a second time before it saves it. Pure. */
 import type { Action } from '../recording/experiment-events.ts';
 import { sharedRowsOf, tableOf } from './encode.ts';
-import type { NormalOutcome } from './normal-outcome.ts';
+import { isWrite, type NormalOutcome, type UsualCall } from './normal-outcome.ts';
 import { at, isUpdate } from './points.ts';
 
 /**
@@ -9,11 +9,16 @@ import { at, isUpdate } from './points.ts';
  * has come between the two reads, which a hold before the write misses.
  */
 export function reloadHoldsOf(normal: NormalOutcome, other: NormalOutcome): Action[] {
-  if (sharedRowsOf(normal.effect, other.effect) === 0) return [];
   const calls = normal.calls.filter(({ isJob, role }) => !isJob && (role === 'read' || role === 'write'));
-  const index = calls.findIndex(({ role }) => role === 'write');
-  const [save, reload] = [calls[index], calls[index - 1]];
-  if (!save || !reload || !isUpdate(save) || tableOf(reload) !== tableOf(save)) return [];
-  const isLoaded = calls.slice(0, index - 1).some((call) => tableOf(call) === tableOf(save));
-  return isLoaded ? [{ ...at(normal, 'hold', reload), isRead: true }] : [];
+  const rowsOf = (call: UsualCall) => normal.effect.filter(({ table }) => table === tableOf(call));
+  // A write to another row, such as the session's, may come first.
+  const index = calls.findIndex((call) => isWrite(call) && sharedRowsOf(rowsOf(call), other.effect) > 0);
+  const save = calls[index];
+  if (!save || !isUpdate(save)) return [];
+  // A pool's ping, or the rows of a relation, may come between the second read and the write.
+  const [reload, loaded] = calls
+    .slice(0, index)
+    .filter((call) => !isWrite(call) && tableOf(call) === tableOf(save))
+    .toReversed();
+  return reload && loaded ? [{ ...at(normal, 'hold', reload), isRead: true }] : [];
 }
