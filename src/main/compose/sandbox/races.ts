@@ -127,13 +127,9 @@ export class Races {
     const { experiments } = this.#context;
     const [inTurn] = experiments.like({ write, sent: [write, write] });
     if (!experiments.hasIdentity(write) && !(inTurn && stopsDuplicate(this.#context, inTurn))) return;
-    // If two equal ones get through, these would only show the same again.
-    if (
-      experiments
-        .from(write)
-        .some((one) => isRace(one) && one.sent[1] === one.sent[0] && experiments.causesOf(one).length > 0)
-    )
-      return;
+    // If two equal ones do damage, these would only show the same again. A second row in a log does not show an overwritten value.
+    const equal = experiments.from(write).filter((one) => isRace(one) && one.sent[1] === one.sent[0]);
+    if (equal.flatMap((one) => experiments.causesOf(one)).some(({ isShared }) => !isShared)) return;
     for await (const other of nearDuplicatesOf(this.#context, write)) await this.run(write, other);
   }
 

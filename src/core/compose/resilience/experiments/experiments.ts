@@ -305,7 +305,7 @@ export class Experiments {
 
   /** Empty if the outcome is right, or the fault was not in force. */
   causesOf(experiment: Experiment): Cause[] {
-    const { kind: wrong, differences, logs: logged, trigger: named } = this.judge(experiment);
+    const { kind: wrong, differences, logs: logged, trigger: named, isImpossible } = this.judge(experiment);
     if (wrong === null || !experiment.isInForce) return [];
     const trigger = named ?? TRIGGERS.find((type) => type === experiment.action?.type);
     const kind = trigger === 'delay' || trigger === 'lag' ? 'race' : wrong;
@@ -321,7 +321,9 @@ export class Experiments {
     const placesIn = (some: Difference[]): string[] => [...new Set(some.map(nameOf))].toSorted();
     const isInJob = kind !== 'race' && meetsJob(normal, experiment);
     const cause = { kind, ...(isInJob && { isInJob }), ...(trigger && { trigger }) };
-    if (!logged && (own.length > 0 || shared.length === 0)) return [{ ...cause, places: placesIn(own) }];
+    // A success that no order allows is the damage, also if only a log shows a trace of it.
+    if (!logged && (own.length > 0 || shared.length === 0 || isImpossible))
+      return [{ ...cause, places: placesIn(own) }];
     return (logged ?? placesIn(shared)).map((place) => ({ ...cause, places: [place], isShared: true }));
   }
 }

@@ -44,6 +44,8 @@ export type Judgement = {
   trigger?: Cause['trigger'];
   /** The call that has taken effect although its response was lost, and beside which the request has recorded a failure. */
   inDoubt?: ExperimentCall;
+  /** Set if both requests of a race have succeeded, although each order refuses one. */
+  isImpossible?: true;
   /** Why an outcome that is not wrong is no pass either. */
   doubt?: ResilienceMessage;
 };
@@ -318,14 +320,19 @@ export function judgeRace(
     .toSorted((a, b) => Number(b.isPossible) - Number(a.isPossible) || a.differences.length - b.differences.length);
   const [{ isPossible, differences, remarks } = { isPossible: true, differences: [], remarks: [] }] = results;
   if (isPossible && differences.length === 0) return { kind: null, differences, remarks };
-  // A caller that times out during the hold, and sends its call again, needs no second request to store it twice.
+  const isRetried = !hasLoser && retriesHeldCall(normals, experiment, differences);
+  const kind = isRetried ? 'repeated-write' : 'race';
+  return { kind, differences, remarks, ...(!isPossible && { isImpossible: true }) };
+}
+
+/** A caller that times out during the hold, and sends its call again, needs no second request to store it twice. */
+function retriesHeldCall(normals: readonly NormalOutcome[], race: Experiment, differences: Difference[]): boolean {
   const perRequest = Math.max(
-    ...normals.flatMap(({ repeats }) => repeats.map(({ calls }) => occurrencesOf(experiment, calls))),
+    ...normals.flatMap(({ repeats }) => repeats.map(({ calls }) => occurrencesOf(race, calls))),
   );
-  const isRetried =
-    occurrencesOf(experiment) > experiment.sent.length * perRequest &&
+  return (
+    occurrencesOf(race) > race.sent.length * perRequest &&
     differences.some(isSurplus) &&
-    !hasLoser &&
-    differences.every(({ type }) => type !== 'missing');
-  return { kind: isRetried ? 'repeated-write' : 'race', differences, remarks };
+    differences.every(({ type }) => type !== 'missing')
+  );
 }

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
+import type { Row } from '#protocol/store-changes.ts';
 import { message } from '../message.ts';
 import { writeFindingsOf } from '../result/write-findings.ts';
-import { at, call, inserted, Notes, updated } from './experiments.testing.ts';
+import { at, call, inserted, Notes, updated, type Seen } from './experiments.testing.ts';
 import { isConfirmed, writeRowsOf } from './write-results.ts';
 
 const [order, item] = [inserted('orders', { id: 1 }), inserted('items', { id: 1 })];
@@ -198,4 +199,49 @@ test.each([
     notes.run({ write, sent: [write] }, times(1));
   }
   expect(writeFindingsOf(writeRowsOf(notes.experiments, 0))).toHaveLength(count);
+});
+
+const SHARING = ['POST /a', 'POST /b', 'POST /c'].map((request) => ({ request, appended: ['db: log', 'db: feed'] }));
+const twoRowsOf = (table: string) => [1, 2].map((id) => inserted(table, { id }));
+const [entries, posts] = [twoRowsOf('log'), twoRowsOf('feed')];
+
+/** Sends the first two writes in both orders, and twice at once. */
+function findingsOfPair(alone: Seen, inTurn: Seen, atOnce: Seen) {
+  const notes = new Notes(SHARING).learn(0, alone).learn(1, alone);
+  for (const sent of [
+    [0, 1],
+    [1, 0],
+  ])
+    notes.run({ write: 0, sent }, inTurn);
+  for (const _ of [1, 2]) notes.run({ write: 0, sent: [0, 1], action: at('hold', ORDER) }, atOnce);
+  notes.run({ write: 0, sent: [0] }, alone);
+  return writeFindingsOf(writeRowsOf(notes.experiments, 0));
+}
+
+test.each([
+  ['each order refuses one', [200, 409], 'both', false],
+  ['each order accepts both', [200, 200], 'pair', true],
+])('two writes that succeed at once, and leave only a further row in a log, if %s', (_, statuses, seen, isShared) => {
+  const alone = { rows: [order, ...entries.slice(0, 1)] };
+  expect(findingsOfPair(alone, { ...alone, statuses }, { rows: [order, ...entries] })).toMatchObject([
+    { seen: [{ text: `resilience.write.seen.${seen}` }], writes: { isShared } },
+  ]);
+});
+
+test('one race that damages two shared tables is one finding', () => {
+  const alone = { rows: [order, ...entries.slice(0, 1), ...posts.slice(0, 1)] };
+  expect(findingsOfPair(alone, { rows: [order, ...entries, ...posts] }, alone)).toHaveLength(1);
+});
+
+test('a partial write names the columns of a table that it has changed only in part', () => {
+  const image = (after: Row) => ({ rows: [updated('images', { id: 1, status: 'active', deleted: false }, after)] });
+  const normal = image({ status: 'gone', deleted: true });
+  const notes = new Notes([{ request: 'DELETE /images/*', appended: [] }]).learn(0, normal);
+  const plan = { write: 0, sent: [0], action: at('cut-before', call('UPDATE images')) };
+  for (const _ of [1, 2]) notes.run(plan, { ...image({ status: 'gone' }), statuses: [500] });
+  notes.run({ write: 0, sent: [0] }, normal);
+  expect(writeRowsOf(notes.experiments, 0)[0]?.cells[0]?.weaknesses[0]?.said.values).toMatchObject({
+    kept: 'db: images.status',
+    places: 'db: images.deleted',
+  });
 });

@@ -33,6 +33,8 @@ export function listOf(names: readonly string[], max = NAMES_MAX): string {
   return (all.length > max ? [...all.slice(0, max - 1), `+${all.length - max + 1}`] : all).join(', ');
 }
 
+const nameOf = (one: Difference): string => (one.column === undefined ? placeOf(one) : columnOf(one, one.column));
+
 /** The tables and the calls to unreadable services that are compared. */
 export const changesOf = (normal: NormalOutcome): string[] =>
   distinct([
@@ -188,7 +190,7 @@ function cellOf(experiments: Experiments, check: Check): WriteCell | null {
     unmet: String(unmet.length || ''),
     unfailed: listOf(coverage.unfailed ?? []),
     uncut: listOf(coverage.uncut ?? []),
-    remarks: listOf(remarks.map((one) => (one.column === undefined ? placeOf(one) : columnOf(one, one.column)))),
+    remarks: listOf(remarks.map(nameOf)),
     unsteady: listOf([...normal.unsteady]),
     errors: listOf(own.flatMap((one) => (isRace(one) ? serverErrorsIn(one) : []))),
   };
@@ -226,7 +228,8 @@ function whenOf(experiments: Experiments, { write, action, sent }: Experiment): 
 }
 
 /** What a failed request has left. If that is only some columns, such as a counter, their table would not show the damage. */
-function keptIn(normal: NormalOutcome, { changes }: Experiment, wrong: readonly string[]): string[] {
+function keptIn(normal: NormalOutcome, { changes }: Experiment, differences: readonly Difference[]): string[] {
+  const [wrong, wrongColumns] = [differences.map(placeOf), differences.map(nameOf)];
   const left = normal.compared(changes).filter((row) => !normal.isInQueue(row));
   // A queue is listed by its store alone.
   const isIntact = (place: string): boolean => !wrong.some((one) => one === place || one.startsWith(`${place}: `));
@@ -234,7 +237,7 @@ function keptIn(normal: NormalOutcome, { changes }: Experiment, wrong: readonly 
   if (left.some(({ op }) => op !== 'update')) return intact;
   const columns = [...scopeOf(left)];
   return [
-    ...columns.filter((name) => usual.has(name)),
+    ...columns.filter((name) => usual.has(name) && !wrongColumns.includes(name)),
     ...intact.filter((place) => !left.map(placeOf).includes(place)),
   ];
 }
@@ -271,19 +274,22 @@ function weaknessOf(experiments: Experiments, experiment: Recorded, cause: Cause
     cause.places.includes(placeOf(one)) ? 'own' : 'other',
   );
   const differences = cause.isShared && !logs ? own : [...own, ...other];
-  const wrong = distinct(differences.map(placeOf));
   const requests = requestsOf(experiments, experiment);
   const [differs, succeeds] = requests.length === 1 ? (['twice', 'both-twice'] as const) : (['pair', 'both'] as const);
-  const race = wrong.length > 0 ? differs : experiments.isLast(write) ? 'limit' : succeeds;
+  const race = cause.places.length > 0 ? differs : experiments.isLast(write) ? 'limit' : succeeds;
   const kind = cause.kind === 'repeated-write' && cause.isInJob ? 'repeated-job' : cause.kind;
   const variant = cause.trigger === 'delay' ? 'lost-work' : (cause.trigger ?? (kind === 'race' ? race : kind));
+  const kept = logs ?? keptIn(normal, experiment, differences);
+  // A table of which one column is kept and another is missing must not be named as a whole.
+  const isSplit = (one: Difference): boolean =>
+    variant === 'partial-write' && kept.some((name) => name.startsWith(`${placeOf(one)}.`));
   const said = message(`resilience.write.seen.${variant}`, {
     request: requests[0] ?? '',
     other: requests.at(-1) ?? '',
     status: responses.map(({ status }) => status ?? '–').join(', '),
-    places: listOf(wrong) || 'none',
+    places: listOf(differences.map((one) => (isSplit(one) ? nameOf(one) : placeOf(one)))) || 'none',
     ...(shown && { reads: listOf(shown.map(placeOf)) }),
-    kept: listOf(logs ?? keptIn(normal, experiment, wrong)) || 'none',
+    kept: listOf(kept) || 'none',
     time: formatRoundedMs(longestWaitMs(experiments, experiment, cause)),
   });
   const failed = experiment.sent.filter((_, index) => !responses[index]?.isAcknowledged);

@@ -45,12 +45,19 @@ const isSameAtLimit = (a: Sighting, b: Sighting): boolean =>
   [a, b].every(({ isShared }) => !isShared) &&
   ([a, b].every((one) => advises(one, 'update')) || [a, b].some(losesHeldCounter));
 
+/** Each shared table is a cause of its own, but one race of two writes may damage several. */
+const isSamePair = (a: Sighting, b: Sighting): boolean =>
+  a.requests.length > 1 && String(a.requests) === String(b.requests) && [a, b].every(({ isShared }) => isShared);
+
 /** A write that waits at one call loses to several others, or to its own job, and one change keeps them all out. A unique constraint stops no deletion. */
 const isSameWindow = (a: Sighting, b: Sighting): boolean =>
   a.kind === 'race' &&
   windowOf(a) === windowOf(b) &&
   !['duplicate', 'orphan'].every((name) => advises(a, name) || advises(b, name)) &&
-  (String(a.places) === String(b.places) || a.places.some((place) => b.places.includes(place)) || isSameAtLimit(a, b));
+  (String(a.places) === String(b.places) ||
+    a.places.some((place) => b.places.includes(place)) ||
+    isSamePair(a, b) ||
+    isSameAtLimit(a, b));
 
 /** A client that sends a single call again does so for every write. A whole transaction is retried by the write's own code. */
 const isResent = ({ kind, when }: Sighting): boolean =>
