@@ -3,7 +3,7 @@ import { compareResponse } from '#core/compose/resilience/recording/response-cla
 import { englishText } from '#core/compose/resilience/texts/texts.ts';
 import type { Captured } from '#core/compose/workload/learned-requests.ts';
 import type { Step } from './journey.ts';
-import { possibleQueriesIn, refusedIn, whyUnmatched, writesOf } from './learned-writes.ts';
+import { loginsIn, possibleQueriesIn, refusedIn, whyUnmatched, writesOf } from './learned-writes.ts';
 
 function step(line: string, changed: string[] = [], appended: string[] = [], body = '{"text":"a"}'): Step {
   const [method = '', target = ''] = line.split(' ');
@@ -85,7 +85,7 @@ test.each([
   ['differ in a flag', 'express', [false, true, true], 2],
   ['differ in a number', 'amount', [5, 500], 1],
 ])('the rows of payments to one route that %s', (_, name, values, rows) => {
-  const pay = (value: string) => step('POST /payments', ['payments'], ['payments'], JSON.stringify({ [name]: value }));
+  const pay = (value: unknown) => step('POST /payments', ['payments'], ['payments'], JSON.stringify({ [name]: value }));
   expect(rowsOf(values.map(pay))).toHaveLength(rows);
 });
 
@@ -203,6 +203,15 @@ test('a write that ends at the login has a row if it has changed something, and 
   const steps = [step('POST /leave', ['users']), step('POST /orders')];
   for (const { captured } of steps) Object.assign(captured ?? {}, { status: 302, location: '/login' });
   expect([rowsOf(steps), refusedIn(steps)]).toEqual([['POST web:80/leave'], ['POST web:80/orders']]);
+});
+
+test('a login has no row, and is named if it has stored something', () => {
+  const steps = [
+    step('POST /login', ['sessions'], [], '{"password":"secret"}'),
+    step('POST /logout'),
+    step('POST /orders', ['orders']),
+  ];
+  expect([rowsOf(steps), loginsIn(steps)]).toEqual([['POST web:80/orders'], ['POST web:80/login']]);
 });
 
 test('an update does not stand for a removal', () => {

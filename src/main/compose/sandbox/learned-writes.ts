@@ -177,15 +177,29 @@ export function seenIn(journey: Journey): SeenWrite[] {
   );
 }
 
-/** The kinds of write that have only ever failed, and so have no normal outcome. */
-export function refusedIn(steps: readonly Step[]): string[] {
-  const sent = steps.flatMap(({ captured }) => (captured && !isReadRequest(captured) ? captured : []));
-  const tested = new Set(steps.flatMap((step) => (isWrite(step, sent) ? step.captured : [])));
+/** The kinds of request that have no row, and of which each step `isWanted`. */
+function leftOutOf(steps: readonly Step[], isWanted: (captured: Captured) => boolean): string[] {
+  const sent = steps.flatMap((step) =>
+    step.captured && !isReadRequest(step.captured) ? { step, captured: step.captured } : [],
+  );
+  const all = sent.map(({ captured }) => captured);
   const labelOf = (one: Captured): string => plainLabelOf(addressedOf(withoutShortIds(addressIn(one) ?? ''), one));
-  return [...Map.groupBy(sent.filter(addressIn), labelOf)].flatMap(([label, same]) =>
-    same.every((one) => kindOf(one) === 'unsuccessful' && !tested.has(one)) ? label : [],
+  const named = sent.filter(({ captured }) => addressIn(captured));
+  return [...Map.groupBy(named, ({ captured }) => labelOf(captured))].flatMap(([label, same]) =>
+    same.every(({ step, captured }) => isWanted(captured) && !isWrite(step, all)) ? label : [],
   );
 }
+
+/** The kinds of write that have only ever failed, and so have no normal outcome. */
+export const refusedIn = (steps: readonly Step[]): string[] =>
+  leftOutOf(steps, (captured) => kindOf(captured) === 'unsuccessful');
+
+/** The logins and logouts that have stored something. One of them may be a write that only looks like one. */
+export const loginsIn = (steps: readonly Step[]): string[] =>
+  leftOutOf(
+    steps.filter(({ changed }) => changed.length > 0),
+    (captured) => ['login', 'logout'].includes(kindOf(captured)),
+  );
 
 export function whyUnmatched(patterns: readonly string[], steps: readonly Step[]): string {
   const refused = refusedIn(steps).join(', ');

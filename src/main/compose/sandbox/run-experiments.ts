@@ -18,7 +18,7 @@ import type { Bench } from './bench.ts';
 import { missedCallbacksAmong, type Callback } from './callbacks.ts';
 import type { Gates } from './gates.ts';
 import type { Journey } from './journey.ts';
-import { refusedIn, type LearnedWrite } from './learned-writes.ts';
+import { loginsIn, refusedIn, type LearnedWrite } from './learned-writes.ts';
 import { Procedure } from './procedure.ts';
 import { findQueries } from './queries.ts';
 import { confirmRivals, type Rival } from './rival-reads.ts';
@@ -128,9 +128,9 @@ function noteEachServiceOnce(record: (event: RecordedEvent) => void): (service: 
 }
 
 function openingNotesOf({ stores, journey }: Site): ResilienceMessage[] {
-  const names = listOf(refusedIn(journey.steps));
+  const lists = { refused: listOf(refusedIn(journey.steps)), logins: listOf(loginsIn(journey.steps)) };
   return [
-    ...(names ? [message('resilience.write.refused', { names })] : []),
+    ...Object.entries(lists).flatMap(([name, names]) => (names ? message(`resilience.write.${name}`, { names }) : [])),
     ...stores.untracked.map(({ service, cause }) => message('resilience.write.untracked', { service, cause })),
   ];
 }

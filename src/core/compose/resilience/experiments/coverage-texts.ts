@@ -120,6 +120,16 @@ export const coverageTexts: Record<ResilienceMessage['text'], Text> = {
     'aucune panne n’a pu viser {names}, dont le texte change à chaque requête',
     'ningún fallo pudo dirigirse a {names}, cuyo texto cambia en cada solicitud',
   ],
+  'resilience.write.idle-edit': [
+    'these only added a row to a table that many writes share, so their record may already have had those values: {names}. Let the smoke test send new ones',
+    'ces requêtes n’ont ajouté qu’une ligne à une table commune à de nombreuses écritures ; leur enregistrement avait peut-être déjà ces valeurs : {names}. Faites-en envoyer de nouvelles au test de fumée',
+    'estas solo añadieron una fila a una tabla común a muchas escrituras, así que su registro quizá ya tenía esos valores: {names}. Haga que la prueba de humo envíe otros nuevos',
+  ],
+  'resilience.write.logins': [
+    'not tested, because it was taken for a login or a logout: {names}',
+    'non testé, car pris pour une connexion ou une déconnexion : {names}',
+    'sin probar, porque se tomó por un inicio o un cierre de sesión: {names}',
+  ],
   'resilience.write.infallible': [
     'no statement could be made to fail in {names}, so an ignored error in a transaction can pass. This needs a login that may create triggers',
     'aucune instruction n’a pu être mise en échec dans {names} : une erreur ignorée dans une transaction peut donc passer. Il faut un compte autorisé à créer des déclencheurs',

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { call, inserted, Notes, updated } from './experiments.testing.ts';
-import { orderedDeliveriesOf, uncomparedTablesOf, unguardedTransitionsOf } from './run-notes.ts';
+import { idleEditsOf, orderedDeliveriesOf, uncomparedTablesOf, unguardedTransitionsOf } from './run-notes.ts';
 
 const set = (state: string) => ({ rows: [updated('orders', { id: 1, state: 'open' }, { state })] });
 
@@ -38,4 +38,13 @@ test.each([
   const notes = new Notes([{ request: 'POST /messages', appended: [] }]);
   notes.learn(0, { ...seen, rows: [...seen.rows, inserted(table, { id: 2 })] }, seen);
   expect(uncomparedTablesOf(notes.experiments)).toEqual(named);
+});
+
+test('an edit that only adds a row to a shared log is named', () => {
+  const requests = ['PATCH /dags/*', 'PATCH /pools/*', 'POST /events'];
+  const notes = new Notes(requests.map((request) => ({ request, appended: ['db: log'] })));
+  const logged = inserted('log', { id: 1 });
+  for (const [write, rows] of [[logged], [logged, ...set('paused').rows], [logged]].entries())
+    notes.learn(write, { rows });
+  expect(idleEditsOf(notes.experiments)).toEqual(['PATCH /dags/*']);
 });

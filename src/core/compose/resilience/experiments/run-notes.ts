@@ -2,9 +2,10 @@
 import { edgeText } from '../edge.ts';
 import { requestsOf } from './conditions.ts';
 import { differencesOf, isOtherState } from './differences.ts';
-import { placeUsedBy } from './encode.ts';
+import { placeOf, placeUsedBy } from './encode.ts';
 import type { Experiments } from './experiments.ts';
 import { skipsOptionalStep } from './failed-statements.ts';
+import { isShared } from './log-tables.ts';
 import { isWrite } from './normal-outcome.ts';
 import { RESPONSE_TIMEOUT_MS } from './patience.ts';
 import { isRace } from './points.ts';
@@ -92,6 +93,14 @@ export const uncomparedTablesOf = (experiments: Experiments): string[] =>
     const { calls, unsteady, jobTables } = experiments.normalOf(write);
     const written = calls.filter((call) => isWrite(call) && !call.isJob).map(placeUsedBy);
     return experiments.untested.has(write) ? [] : written.filter((one) => unsteady.has(one) && !jobTables.has(one));
+  });
+
+/** The edits that only add a row to a shared log, as one does whose record already has its values. */
+export const idleEditsOf = (experiments: Experiments): string[] =>
+  experiments.setting.writes.flatMap(({ request }, write) => {
+    const { effect, counted } = experiments.normalOf(write);
+    const onlyLogs = effect.every((row) => row.op === 'insert' && isShared(experiments.setting, placeOf(row)));
+    return /^(?:PUT|PATCH) /.test(request) && effect.length > 0 && counted.length === 0 && onlyLogs ? request : [];
   });
 
 /** The databases that have failed none of the statements that they were to fail. */
