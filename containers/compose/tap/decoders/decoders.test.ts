@@ -283,6 +283,8 @@ test.each([
   ['PUT key value\n', null],
   ['OPTIONS * HTTP/1.1\r\n', 'http'],
   ['PROPFIND /files HTTP/1.1\r\n', 'http'],
+  ['MKCALENDAR /work/ HTTP/1.1\r\n', 'http'],
+  ['FETCH /work/ now\r\n', null],
   ['CONNECT db:5432 HTTP/1.1\r\n', 'http'],
 ])('%j is detected as %s', (text, protocol) => expect(whole(recognize, text)).toBe(protocol));
 

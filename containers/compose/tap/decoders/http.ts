@@ -11,6 +11,9 @@ const METHODS =
     .map((method) => `${method} `);
 /** Valid starts of a request target (path, URL or `*`), so that `GET key` in another protocol does not match. */
 const TARGETS = ['/', 'http', '* HTTP/'];
+/** Any other method, such as CalDAV's MKCALENDAR, needs the whole request line to be told from another protocol. */
+const REQUEST_LINE = /^[A-Z]{3}[A-Z-]{0,17} \/\S* HTTP\/1\.[01]\r\n/;
+const REQUEST_LINE_BYTES_MAX = 2_048;
 const CONNECT = 'CONNECT ';
 const HEAD = 'HEAD ';
 const STATUS_LINE = 'HTTP/1.';
@@ -130,10 +133,18 @@ function responses(statuses: readonly number[]): DecodedResponses {
 
 const isResponse: StartTest = (bytes, start, end) => end - start >= 12 && startsWith(bytes, start, end, STATUS_LINE);
 
+const isCapital = (byte = 0): boolean => byte >= 65 && byte <= 90;
+
+/** Every packet of a body is tested, so most must be ruled out before they are decoded. */
+const hasRequestLine: StartTest = (bytes, start, end) =>
+  isCapital(bytes[start]) &&
+  isCapital(bytes[start + 2]) &&
+  REQUEST_LINE.test(textAt(bytes, start, Math.min(end, start + REQUEST_LINE_BYTES_MAX)));
+
 /** Whether a request begins here. */
 const isHttp: StartTest = (bytes, start, end) => {
   const method = METHODS.find((prefix) => startsWith(bytes, start, end, prefix));
-  if (method === undefined) return startsWith(bytes, start, end, CONNECT);
+  if (method === undefined) return startsWith(bytes, start, end, CONNECT) || hasRequestLine(bytes, start, end);
   return TARGETS.some((target) => startsWith(bytes, start + method.length, end, target));
 };
 
