@@ -13,6 +13,8 @@ export type RowChange = {
   table: string;
   /** The names of the key columns; empty if it has none. */
   key: string[];
+  /** The columns that a sequence fills, other than a key of one column. */
+  serials?: string[];
   before: Row | null;
   after: Row | null;
 };

@@ -29,7 +29,7 @@ export function numberCell(text: string): Cell {
 }
 
 /** `count` is negative for a row that was removed. Only a table without a key has equal rows. */
-export type CountedRow = { table: string; key: string[]; row: Row; count: number };
+export type CountedRow = { table: string; key: string[]; serials?: string[]; row: Row; count: number };
 
 /** A removed and an added row with the same key are an update. */
 export function pairRows(rows: readonly CountedRow[]): TableChange[] {
@@ -39,10 +39,11 @@ export function pairRows(rows: readonly CountedRow[]): TableChange[] {
   return [...groups.values()].flatMap((group) => {
     const side = (sign: number) =>
       group.flatMap(({ row, count }) => Array.from({ length: Math.max(0, sign * count) }, () => row));
-    const [removed, added, { table = '', key = [] } = {}] = [side(-1), side(1), group[0]];
+    const [removed, added, { table = '', key = [], serials = [] } = {}] = [side(-1), side(1), group[0]];
     return Array.from({ length: Math.max(removed.length, added.length) }, (_, index) => ({
       table,
       key,
+      ...(serials.length > 0 && { serials }),
       before: removed[index] ?? null,
       after: added[index] ?? null,
     }));

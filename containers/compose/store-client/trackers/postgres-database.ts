@@ -76,7 +76,10 @@ export class PostgresDatabase {
     return pairRows(
       rows.flatMap(([oid, image, count]) => {
         const relation = this.#relations.get(oid);
-        return relation ? { table: this.#nameOf(relation), key: relation.key, row: rowOf(relation, image), count } : [];
+        if (relation === undefined) return [];
+        const { key } = relation;
+        const serials = relation.serials.filter((name) => String(key) !== name);
+        return { table: this.#nameOf(relation), key, serials, row: rowOf(relation, image), count };
       }),
     );
   }

@@ -88,6 +88,8 @@ export type Relation = {
   layout: string;
   columns: Column[];
   key: string[];
+  /** The columns that a sequence fills. */
+  serials: string[];
   /** By column, the object id of the table to which it refers. */
   references: Record<string, number>;
   hasTriggers: boolean;
@@ -127,6 +129,9 @@ export const RELATIONS = `
         'isGenerated', coalesce(to_jsonb(a) ->> 'attgenerated', '') <> '') ORDER BY attnum)
       FROM pg_attribute a JOIN pg_type t ON t.oid = atttypid WHERE ${LIVE_COLUMNS}),
     'key', coalesce((${KEY}), '[]'),
+    'serials', (SELECT coalesce(json_agg(attname), '[]') FROM pg_attribute a
+      LEFT JOIN pg_attrdef ON adrelid = attrelid AND adnum = attnum
+      WHERE ${LIVE_COLUMNS} AND (attidentity <> '' OR pg_get_expr(adbin, adrelid) LIKE 'nextval(%')),
     'references', (SELECT coalesce(json_object_agg(attname, confrelid::int8), '{}') FROM pg_constraint
       JOIN pg_attribute ON attrelid = conrelid AND conkey = ARRAY[attnum] WHERE conrelid = c.oid AND contype = 'f'),
     'hasTriggers', (SELECT count(*) = 2 FROM pg_trigger WHERE tgrelid = c.oid AND tgname ~ '^${TRACKING_NAMESPACE}' AND tgenabled = 'A'),

@@ -46,3 +46,14 @@ test.each([
 ])('whether %s is named after %s', (column, table, expected) => {
   expect(isNamedAfter(column, table)).toBe(expected);
 });
+
+test.each([
+  [['number'], 0],
+  [[], 2],
+])('a number that a rollback has skipped is a new id only if a sequence fills one of %j', (serials, count) => {
+  const rows = (number: number) => [
+    { ...inserted('events', { id: 'standup', number }), serials },
+    inserted('alarms', { id: 7, event_number: number }),
+  ];
+  expect(compare(rows(1049), rows(1050))).toHaveLength(count);
+});

@@ -120,8 +120,10 @@ export class Values {
     const isIssued = (value: Cell): boolean =>
       typeof value === 'string' && value.length >= SECRET_LENGTH_MIN && issued.some((text) => text.includes(value));
     const newIds = new Set(
-      rows.flatMap(({ key: [name = '', ...more], before, after }) =>
-        before === null && after !== null && name in after && more.length === 0 ? String(after[name]) : [],
+      rows.flatMap(({ key, serials = [], before, after }) =>
+        [...(key.length === 1 ? key : []), ...serials].flatMap((name) =>
+          before === null && after !== null && name in after ? String(after[name]) : [],
+        ),
       ),
     );
     return withRenewedTimes(rows).flatMap((row) => {
