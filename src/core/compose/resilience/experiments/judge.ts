@@ -304,6 +304,7 @@ export function judgeRace(
     .map((reference) => ({
       // A request that is rejected in this order cannot be acknowledged.
       isPossible: accepts(reference) && !exceedsLimit(reference),
+      hasSameWinner: hasLoser && String(acknowledgedIn(reference)) === String(acknowledged),
       ...split(
         compare(outcomeIn(reference), seen),
         (difference) =>
@@ -319,10 +320,21 @@ export function judgeRace(
     }))
     .toSorted((a, b) => Number(b.isPossible) - Number(a.isPossible) || a.differences.length - b.differences.length);
   const [{ isPossible, differences, remarks } = { isPossible: true, differences: [], remarks: [] }] = results;
-  if (isPossible && differences.length === 0) return { kind: null, differences, remarks };
+  if (isPossible && (differences.length === 0 || leavesNoMore(results.filter(({ hasSameWinner }) => hasSameWinner))))
+    return { kind: null, differences: [], remarks: [...differences, ...remarks] };
   const isRetried = !hasLoser && retriesHeldCall(normals, experiment, differences);
   const kind = isRetried ? 'repeated-write' : 'race';
   return { kind, differences, remarks, ...(!isPossible && { isImpossible: true }) };
+}
+
+/**
+ * Whether the loser has left only some of the rows that it also leaves when it is refused in turn. `results` compare the race
+ * with its winner alone, and with both in turn.
+ */
+function leavesNoMore(results: readonly Pick<Judgement, 'differences'>[]): boolean {
+  const areAll = (type: Difference['type']) =>
+    results.filter(({ differences }) => differences.every((one) => one.op === 'insert' && one.type === type));
+  return areAll('extra').length > 0 && areAll('missing').length > 0;
 }
 
 /** A caller that times out during the hold, and sends its call again, needs no second request to store it twice. */
