@@ -184,6 +184,8 @@ insert into salon_cards default values;
 create sequence salon_stamps;
 create table salon_chairs (id serial primary key, guest text);
 insert into salon_chairs default values;
+create table salon_styles (name text primary key);
+insert into salon_styles values ('Crop');
 create table salon_messages (id serial primary key);
 create table prints (id serial primary key, status text default 'pending', due_at timestamptz default now() + '2 s');
 create table cinema_holds (id serial primary key, seat int, expires_at timestamptz);

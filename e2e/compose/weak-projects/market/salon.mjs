@@ -32,6 +32,14 @@ export const salonRoutes = {
       await run('update salon_chairs set guest = $1', name);
       return [200];
     }),
+  // Its key refuses an equal request.
+  'POST /salon/styles': ({ styles }) =>
+    transaction(async (run) => {
+      if (isFixed) await run('lock table salon_styles in exclusive mode');
+      await run('delete from salon_styles');
+      await run('insert into salon_styles select unnest($1::text[])', styles);
+      return [200];
+    }),
   async 'POST /salon/chat'() {
     const stored = sql('insert into salon_messages default values');
     await (isFixed ? stored : stored.catch(console.error));

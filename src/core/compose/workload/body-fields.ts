@@ -134,6 +134,12 @@ export function markableOf(fields: readonly BodyField[]): BodyField[] {
     .toSorted((a, b) => rankOf(a) - rankOf(b));
 }
 
+const FIRST_ITEM = /"([\w-]+)"\s*:\s*\[\s*"([^"\\]+)(?=")/g;
+
+/** The first text of each list in a JSON body, such as a tag, if it may take a mark. */
+export const listItemsOf = (body: string): BodyField[] =>
+  JSON_START.test(body) ? markableOf(fieldsMatching(body, FIRST_ITEM)) : [];
+
 /** The fields must not overlap. */
 export const replaceFields = (text: string, fields: readonly BodyField[], by: (field: BodyField) => string): string =>
   fields

@@ -27,7 +27,7 @@ export type Step = Moves & {
   captured: Captured | null;
   appended: string[];
   changed: string[];
-  /** The tables from which it has only removed rows. */
+  /** The tables from which it has removed rows. Only a list's second version replaces any. */
   removed?: string[];
   /** The keys of its own write calls, and the tables to which jobs have written meanwhile. */
   ownCalls?: string[];
@@ -258,7 +258,7 @@ export class Journey {
     step.appended = placesIn(changes.filter((row) => row.before === null || isCounted(row)));
     [step.keptColumns, step.transitions] = [keptColumnsIn(changes), transitionsIn(changes)];
     step.rewritten = [...new Set([...(step.rewritten ?? []), ...rewrittenIn(changes)])];
-    step.removed = step.changed.filter((place) => changes.every((row) => row.after === null || placeOf(row) !== place));
+    step.removed = placesIn(changes.filter(({ after }) => after === null));
     Object.assign(step, { renewed: renewedIn(changes, tomorrow()), ...movesIn(changes) });
     const calls = this.calls.slice(earlierCalls).map(({ call }) => call);
     const own = calls.filter(({ isJob }) => !isJob);

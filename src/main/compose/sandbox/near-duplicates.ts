@@ -2,6 +2,7 @@
 import { differencesOf } from '#core/compose/resilience/experiments/differences.ts';
 import type { NormalOutcome } from '#core/compose/resilience/experiments/normal-outcome.ts';
 import type { Experiment } from '#core/compose/resilience/recording/experiment-events.ts';
+import { listItemsOf } from '#core/compose/workload/body-fields.ts';
 import { identityFieldsOf, withOtherIdentity } from '#core/compose/workload/delivery-identity.ts';
 import { otherNumbers } from '#core/compose/workload/other-numbers.ts';
 import { freshCopyOf, randomDigits, textsOf, type FreshCopy } from './fresh-copies.ts';
@@ -60,7 +61,11 @@ export async function* nearDuplicatesOf(context: Context, write: number): AsyncG
   const texts = textsOf(template);
   // A write that adds a row has already been raced with all of its texts changed.
   const isNew = texts.length > 1 || onlyUpdates(context.experiments.normalOf(write));
-  for (const text of isNew ? texts.slice(0, VARIANTS_MAX) : []) {
+  // Two requests that each replace a list may leave the items of both.
+  for (const text of [
+    ...(isNew ? texts.slice(0, VARIANTS_MAX) : []),
+    ...listItemsOf(template.captured.body).slice(0, 1),
+  ]) {
     const prepared = await writes.prepare(freshCopyOf(history, [template], () => [text]));
     if (prepared) yield derive(context, write, prepared.request, state, traits);
   }

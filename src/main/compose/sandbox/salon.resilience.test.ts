@@ -3,7 +3,7 @@ import { expect, test, vi } from 'vitest';
 import { RUN_LIMIT_MS } from '../resilience/weak-project.testing.ts';
 import { checksIn, openMarket } from './market.testing.ts';
 
-const CHECKS = ['clients cut', 'rotate cut', 'visits cut', 'stamps twice', 'chair pair', 'chat cut'];
+const CHECKS = ['clients cut', 'rotate cut', 'visits cut', 'stamps twice', 'chair pair', 'styles pair', 'chat cut'];
 
 test('finds each defect, and clears its fix', { tags: ['slow', 'postgres'], timeout: RUN_LIMIT_MS }, async () => {
   const salon = openMarket('salon-smoke.mjs');
