@@ -121,6 +121,11 @@ const KEY = `
     AND NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = c.oid AND attnum = ANY (i.indkey) AND NOT attnotnull)
   ORDER BY indisprimary DESC, indexrelid LIMIT 1`;
 
+/** `pg_get_expr` would wait for the application's lock on the table. */
+const IS_SERIAL = `
+  attidentity <> '' OR EXISTS (SELECT FROM pg_attrdef d JOIN pg_depend ON classid = 'pg_attrdef'::regclass AND objid = d.oid
+    JOIN pg_sequence ON refclassid = 'pg_class'::regclass AND seqrelid = refobjid WHERE adrelid = attrelid AND adnum = attnum)`;
+
 /** `attgenerated` exists since version 12. */
 export const RELATIONS = `
   SELECT json_build_object('oid', c.oid::int8, 'from', format('%I.%I', n.nspname, c.relname), 'root', (${ROOT}),
@@ -129,9 +134,7 @@ export const RELATIONS = `
         'isGenerated', coalesce(to_jsonb(a) ->> 'attgenerated', '') <> '') ORDER BY attnum)
       FROM pg_attribute a JOIN pg_type t ON t.oid = atttypid WHERE ${LIVE_COLUMNS}),
     'key', coalesce((${KEY}), '[]'),
-    'serials', (SELECT coalesce(json_agg(attname), '[]') FROM pg_attribute a
-      LEFT JOIN pg_attrdef ON adrelid = attrelid AND adnum = attnum
-      WHERE ${LIVE_COLUMNS} AND (attidentity <> '' OR pg_get_expr(adbin, adrelid) LIKE 'nextval(%')),
+    'serials', (SELECT coalesce(json_agg(attname), '[]') FROM pg_attribute a WHERE ${LIVE_COLUMNS} AND (${IS_SERIAL})),
     'references', (SELECT coalesce(json_object_agg(attname, confrelid::int8), '{}') FROM pg_constraint
       JOIN pg_attribute ON attrelid = conrelid AND conkey = ARRAY[attnum] WHERE conrelid = c.oid AND contype = 'f'),
     'hasTriggers', (SELECT count(*) = 2 FROM pg_trigger WHERE tgrelid = c.oid AND tgname ~ '^${TRACKING_NAMESPACE}' AND tgenabled = 'A'),
