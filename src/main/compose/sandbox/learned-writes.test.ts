@@ -211,7 +211,10 @@ test('a login has no row, and is named if it has stored something', () => {
     step('POST /logout'),
     step('POST /orders', ['orders']),
   ];
-  expect([rowsOf(steps), loginsIn(steps)]).toEqual([['POST web:80/orders'], ['POST web:80/login']]);
+  expect([rowsOf(steps), loginsIn({ steps, reads: new Map() })]).toEqual([
+    ['POST web:80/orders'],
+    ['POST web:80/login'],
+  ]);
 });
 
 test('an update does not stand for a removal', () => {

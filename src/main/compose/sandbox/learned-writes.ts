@@ -177,28 +177,31 @@ export function seenIn(journey: Journey): SeenWrite[] {
   );
 }
 
-/** The kinds of request that have no row, and of which each step `isWanted`. */
-function leftOutOf(steps: readonly Step[], isWanted: (captured: Captured) => boolean): string[] {
+/** The kinds of request that have no row, and of which each step is of one of `kinds`. */
+function leftOutOf(steps: readonly Step[], all: readonly Captured[], kinds: readonly string[]): string[] {
   const sent = steps.flatMap((step) =>
-    step.captured && !isReadRequest(step.captured) ? { step, captured: step.captured } : [],
+    step.captured && !isReadRequest(step.captured) && addressIn(step.captured) ? { step, captured: step.captured } : [],
   );
-  const all = sent.map(({ captured }) => captured);
   const labelOf = (one: Captured): string => plainLabelOf(addressedOf(withoutShortIds(addressIn(one) ?? ''), one));
-  const named = sent.filter(({ captured }) => addressIn(captured));
-  return [...Map.groupBy(named, ({ captured }) => labelOf(captured))].flatMap(([label, same]) =>
-    same.every(({ step, captured }) => isWanted(captured) && !isWrite(step, all)) ? label : [],
+  return [...Map.groupBy(sent, ({ captured }) => labelOf(captured))].flatMap(([label, same]) =>
+    same.every(({ step, captured }) => kinds.includes(kindOf(captured)) && !isWrite(step, all)) ? label : [],
   );
 }
 
 /** The kinds of write that have only ever failed, and so have no normal outcome. */
 export const refusedIn = (steps: readonly Step[]): string[] =>
-  leftOutOf(steps, (captured) => kindOf(captured) === 'unsuccessful');
+  leftOutOf(
+    steps,
+    steps.flatMap(({ captured }) => (captured && !isReadRequest(captured) ? captured : [])),
+    ['unsuccessful'],
+  );
 
 /** The logins and logouts that have stored something. One of them may be a write that only looks like one. */
-export const loginsIn = (steps: readonly Step[]): string[] =>
+export const loginsIn = (journey: Steps): string[] =>
   leftOutOf(
-    steps.filter(({ changed }) => changed.length > 0),
-    (captured) => ['login', 'logout'].includes(kindOf(captured)),
+    journey.steps.filter(({ changed }) => changed.length > 0),
+    exchangesIn(journey),
+    ['login', 'logout'],
   );
 
 export function whyUnmatched(patterns: readonly string[], steps: readonly Step[]): string {
