@@ -7,6 +7,20 @@ import { withoutShortIds } from './learned-writes.ts';
 /** Each write that is tried takes seconds, and each that is chosen slows every check. */
 const [TRIED_MAX, CHOSEN_MAX] = [6, 3];
 
+/** A row's name also masks the names that the smoke test has chosen, which a learned label may show. */
+export function learnedLabelOf(row: string, labels: readonly string[], rows: readonly string[]): string | undefined {
+  const wanted = row.split('/');
+  const isMasked = (label: string): boolean => {
+    const parts = label.split('/');
+    const fits = parts.length === wanted.length && wanted.every((part, index) => part === '*' || part === parts[index]);
+    return fits && !rows.includes(label);
+  };
+  return (
+    labels.findLast((label) => withoutShortIds(label) === row) ??
+    labels.findLast((label) => isMasked(withoutShortIds(label)))
+  );
+}
+
 /**
  * Chooses the reads as any run does, and the few writes that reach the most connections.
  * `expiring` would fail from some moment on, as if the project had not recovered.
@@ -18,9 +32,10 @@ export async function chooseTraffic(
 ): Promise<void> {
   const learned = await client.call('learning.propose', { preferred: [], rate }, { signal });
   const steps = learned.requests.flatMap(({ label, isWrite }) => (isWrite ? label : []));
+  const rows = experiments?.setting.writes.map(({ request }) => request) ?? [];
   const candidates = (experiments?.setting.writes ?? [])
     .flatMap(({ request, appended }, write) => {
-      const label = steps.findLast((step) => withoutShortIds(step) === request);
+      const label = learnedLabelOf(request, steps, rows);
       if (label === undefined || experiments?.untested.has(write) !== false || expiring.includes(request)) return [];
       const reach = new Set(experiments.normalOf(write).calls.map(connectionKey));
       return { label, reach, appends: appended.length };
