@@ -1,5 +1,5 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
-import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { OrreryError } from '#protocol/errors.ts';
 import type { UserRequest } from '#core/shared/state/journal.ts';
 import { recordHandlers } from './record-handlers.ts';
@@ -57,7 +57,9 @@ afterEach(async () => {
 describe('calculate', () => {
   test('returns the result, worker and duration', async () => {
     json(200, { status: 'done', result: 20, assigned_to: 'worker-2' });
-    vi.spyOn(performance, 'now').mockReturnValueOnce(1).mockReturnValueOnce(8);
+    // Other code reads this clock too, so it moves with the request, and not with each reading.
+    const clock = vi.spyOn(performance, 'now').mockImplementation(() => (seen.length === 0 ? 1 : 8));
+    onTestFinished(() => clock.mockRestore());
     const request = await calculate('4 * (2 + 3)');
     expect(request).toMatchObject({
       kind: 'calculate',
