@@ -85,6 +85,18 @@ test('a second retest does not confirm what the first could not', () => {
   expect([fixed.length, unconfirmed.length]).toEqual([0, 1]);
 });
 
+test.each([
+  ['still changes its tables', [], [1, 0]],
+  ['has lost one', ['db: funds'], [0, 1]],
+])('a race that showed only in its responses, if the write %s', (_, further, counts) => {
+  const before = varied(losing('users'), { places: [] }).map((row) => ({
+    ...row,
+    changes: [...row.changes, ...further],
+  }));
+  const { fixed, unconfirmed } = retestedWrites(withRetests(before, raced(['users'])));
+  expect([fixed.length, unconfirmed.length]).toEqual(counts);
+});
+
 test('a finding says how its two requests differ', () => {
   expect(writeFindingsOf(losing('fields'))[0]?.seen).toContainEqual(message('resilience.write.setup.fields'));
 });

@@ -53,9 +53,10 @@ function whyNotFixed(
     return message('resilience.write.unconfirmed.places', { names: shownBy.join(', ') });
   // A lock or a cache is no part of the normal outcome, nor need the table of a failed read be.
   const own = ['left-key', 'left-row', 'left-entry', 'fallback'].includes(trigger ?? '') ? [] : places;
-  // Without another table of that store, it may be another write to the same route.
+  // Without another table of that store, it may be another write to the same route. A wrong success has no store of its own.
   const stores = places.map((place) => `${place.split(': ')[0]}: `);
-  const needed = new Set([...own, ...earlierChanges.filter((place) => stores.some((one) => place.startsWith(one)))]);
+  const isRelated = (place: string): boolean => places.length === 0 || stores.some((one) => place.startsWith(one));
+  const needed = new Set([...own, ...earlierChanges.filter(isRelated)]);
   const gone = [...needed].filter(
     (place) => ![...changes, ...transient, ...(kind === 'race' ? raced : [])].includes(place),
   );
