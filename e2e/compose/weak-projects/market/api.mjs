@@ -140,6 +140,11 @@ const routes = {
     const bytes = 500 + (folders.size > 4 && folders.size < 9 ? folders.size : 0);
     return created(await first(sql('insert into folders (name, bytes) values ($1, $2) returning id', name, bytes)));
   },
+  async 'POST /folders/*/notes'(body, name) {
+    const insert = sql('insert into comments (text) values ($1)', `${name}: ${body.text}`);
+    await (isFixed ? insert : insert.catch(console.error));
+    return [201];
+  },
   // Correct in both: a session that is left without its first visit is no half of a write.
   async 'POST /basket'({ sku }) {
     const session = randomUUID();

@@ -150,6 +150,11 @@ export class LearningService {
     return this.#enter('idle');
   }
 
+  /** The label under which a capture can be chosen. */
+  labelOf({ node, startUs }: Noted['captured']): string | undefined {
+    return this.#notebook.history.find(({ captured }) => captured.node === node && captured.startUs === startUs)?.label;
+  }
+
   /** Null if no request is chosen. Throws `run-in-progress` while requests are being learned. */
   workload(): LearnedWorkload | null {
     this.#requireIdle();

@@ -8,9 +8,9 @@ import type { RowChange } from '#protocol/store-changes.ts';
 import { columnOf } from '#core/compose/resilience/experiments/differences.ts';
 import { isEnum, placeOf, placeUsedBy, WORD } from '#core/compose/resilience/experiments/encode.ts';
 import type { TimedCall } from '#core/compose/resilience/experiments/late-jobs.ts';
-import { callKey } from '#core/compose/resilience/experiments/normal-outcome.ts';
 import { movesIn, type Moves } from '#core/compose/resilience/experiments/rising-numbers.ts';
 import { renewedIn } from '#core/compose/resilience/experiments/stamps.ts';
+import type { ExperimentCall } from '#core/compose/resilience/recording/experiment-events.ts';
 import type { HttpResponse } from '#core/compose/resilience/recording/response-classifier.ts';
 import { kindOf, type Captured, type StoredRecords } from '#core/compose/workload/learned-requests.ts';
 import type { Gates, SeenCall } from './gates.ts';
@@ -27,13 +27,11 @@ export type Step = Moves & {
   captured: Captured | null;
   appended: string[];
   changed: string[];
-  /** The tables from which it has removed rows. Only a list's second version replaces any. */
+  updated?: string[];
   removed?: string[];
-  /** The keys of its own write calls, and the tables to which jobs have written meanwhile. */
-  ownCalls?: string[];
+  /** Its own write calls, and the tables to which jobs have written meanwhile. */
+  ownCalls?: ExperimentCall[];
   jobTables?: string[];
-  /** The services to which its own write calls have gone. */
-  callees?: string[];
   /** Set if only jobs have written meanwhile. */
   isIdle?: boolean;
   records?: StoredRecords;
@@ -258,12 +256,11 @@ export class Journey {
     step.appended = placesIn(changes.filter((row) => row.before === null || isCounted(row)));
     [step.keptColumns, step.transitions] = [keptColumnsIn(changes), transitionsIn(changes)];
     step.rewritten = [...new Set([...(step.rewritten ?? []), ...rewrittenIn(changes)])];
+    step.updated = placesIn(changes.filter((row) => row.before !== null && row.after !== null && !isCounted(row)));
     step.removed = placesIn(changes.filter(({ after }) => after === null));
     Object.assign(step, { renewed: renewedIn(changes, tomorrow()), ...movesIn(changes) });
     const calls = this.calls.slice(earlierCalls).map(({ call }) => call);
-    const own = calls.filter(({ isJob }) => !isJob);
-    step.ownCalls = [...new Set(own.map(callKey))].toSorted();
-    step.callees = [...new Set(own.map(({ to }) => to))];
+    step.ownCalls = calls.filter(({ isJob }) => !isJob);
     step.jobTables = [...new Set(calls.filter(({ isJob }) => isJob).map(placeUsedBy))];
     step.isIdle = this.#writtenMs < (step.sentMs ?? 0);
     this.#state = await this.#stores.save();

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { call } from '#core/compose/resilience/experiments/experiments.testing.ts';
 import { compareResponse } from '#core/compose/resilience/recording/response-classifier.ts';
 import { englishText } from '#core/compose/resilience/texts/texts.ts';
 import type { Captured } from '#core/compose/workload/learned-requests.ts';
@@ -13,6 +14,7 @@ function step(line: string, changed: string[] = [], appended: string[] = [], bod
   return { name: `${method} web:80${target}`, state: 1, captured: captured as Captured, changed, appended };
 }
 
+const journeyOf = (steps: Step[]) => ({ steps, reads: new Map<string, Step>() });
 const rowsOf = (steps: Step[], patterns: string[] = [], read?: Step) =>
   writesOf({ steps, reads: new Map(read && [['', read]]) }, patterns, ['GET web:80/unsubscribe']).map(
     ({ label, reason }) => [label, ...(reason ? [englishText(reason)] : [])].join(': '),
@@ -30,13 +32,13 @@ test.each([
   ['the job of the first had not begun', [], 'INSERT orders', 1],
   ['their jobs write to different tables', ['refunds'], 'INSERT orders', 2],
   ['their own calls differ', [], 'UPDATE orders', 2],
-])('the rows of two steps of one route, if %s', (_, jobTables, call, rows) => {
+])('the rows of two steps of one route, if %s', (_, jobTables, first, rows) => {
   const order = (tables: string[], ownCall: string): Step => ({
     ...step('POST /orders', ['orders', ...tables], ['orders', ...tables]),
-    ownCalls: [ownCall],
+    ownCalls: [call(ownCall)],
     jobTables: tables,
   });
-  expect(rowsOf([order(jobTables, call), order(['invoices'], 'INSERT orders')])).toHaveLength(rows);
+  expect(rowsOf([order(jobTables, first), order(['invoices'], 'INSERT orders')])).toHaveLength(rows);
 });
 
 function creating(line: string, sent: object, returned: object = {}): Step {
@@ -83,6 +85,9 @@ test.each([
   ['have many colours', 'colour', ['red', 'green', 'blue', 'black', 'white'], 3],
   ['have a keyword, and then another text', 'method', ['card', 'bank', 'Card 2'], 2],
   ['differ in a flag', 'express', [false, true, true], 2],
+  ['add a flag', 'gift', [undefined, true, undefined], 2],
+  ['have null, and then a flag', 'gift', [null, true], 2],
+  ['have another text, and then two keywords', 'method', ['Card 2', 'card', 'bank'], 2],
   ['differ in a number', 'amount', [5, 500], 1],
 ])('the rows of payments to one route that %s', (_, name, values, rows) => {
   const pay = (value: unknown) => step('POST /payments', ['payments'], ['payments'], JSON.stringify({ [name]: value }));
@@ -90,7 +95,10 @@ test.each([
 });
 
 test('a write has its own row if it calls a service that the first of its route did not', () => {
-  const order = (callees: string[]): Step => ({ ...step('POST /orders', ['orders'], ['orders']), callees });
+  const order = (callees: string[]): Step => ({
+    ...step('POST /orders', ['orders'], ['orders']),
+    ownCalls: callees.map((to) => ({ ...call('send'), to })),
+  });
   expect(rowsOf([order(['db']), order(['db', 'mail']), order(['mail', 'db'])])).toHaveLength(2);
   expect(rowsOf([order(['db', 'mail']), order(['db'])])).toHaveLength(1);
 });
@@ -110,7 +118,7 @@ test('an id before a format is no part of a label, and comes from the step that 
   Object.assign(create.captured?.response ?? {}, { body: '{"issue":{"id":7}}' });
   const steps = [create, ...[7, 123].map((id) => step(`PUT /issues/${id}.json`, ['issues']))];
   expect(rowsOf(steps)).toEqual(['POST web:80/issues.json', 'PUT web:80/issues/*']);
-  const [, edit] = writesOf({ steps, reads: new Map() }, ['PUT /issues/*'], []);
+  const [, edit] = writesOf(journeyOf(steps), ['PUT /issues/*'], []);
   expect([edit?.reason, edit?.template?.carried.map(({ source }) => source.label)]).toEqual([
     null,
     ['POST web:80/issues.json'],
@@ -202,7 +210,7 @@ test('a poll beside a job may be a query, and the repeat of a write may not', ()
 test('a write that ends at the login has a row if it has changed something, and is named otherwise', () => {
   const steps = [step('POST /leave', ['users']), step('POST /orders')];
   for (const { captured } of steps) Object.assign(captured ?? {}, { status: 302, location: '/login' });
-  expect([rowsOf(steps), refusedIn(steps)]).toEqual([['POST web:80/leave'], ['POST web:80/orders']]);
+  expect([rowsOf(steps), refusedIn(journeyOf(steps))]).toEqual([['POST web:80/leave'], ['POST web:80/orders']]);
 });
 
 test('a login has no row, and is named if it has stored something', () => {
@@ -211,20 +219,26 @@ test('a login has no row, and is named if it has stored something', () => {
     step('POST /logout'),
     step('POST /orders', ['orders']),
   ];
-  expect([rowsOf(steps), loginsIn({ steps, reads: new Map() })]).toEqual([
-    ['POST web:80/orders'],
-    ['POST web:80/login'],
-  ]);
+  expect([rowsOf(steps), loginsIn(journeyOf(steps))]).toEqual([['POST web:80/orders'], ['POST web:80/login']]);
 });
 
 test('an update does not stand for a removal', () => {
   expect(rowsOf([[], ['lines']].map((removed) => ({ ...step('PUT /cart', ['lines']), removed })))).toHaveLength(2);
 });
 
+test.each(['appended', 'removed'])(
+  'a write that has only %s rows does not stand for one that also updates them',
+  (op) => {
+    const plain = { ...step('PUT /addresses', ['addresses']), [op]: ['addresses'], updated: [] };
+    const updating = { ...plain, updated: ['addresses'] };
+    expect([rowsOf([plain, updating]).length, rowsOf([updating, plain]).length]).toEqual([2, 1]);
+  },
+);
+
 test('a pattern without a write names the requests that were refused', () => {
   const refused = step('POST /orders');
   Object.assign(refused.captured ?? {}, { status: 403 });
-  expect([[], [refused]].map((steps) => whyUnmatched(['POST /orders'], steps))).toEqual([
+  expect([[], [refused]].map((steps) => whyUnmatched(['POST /orders'], journeyOf(steps)))).toEqual([
     'no learned write matches POST /orders',
     'no learned write matches POST /orders; these did not succeed in the smoke test: POST web:80/orders',
   ]);

@@ -1,6 +1,7 @@
 /** Turns the steps of a journey into the writes that a sandbox tests. */
 import type { SeenWrite } from '#contract/sandbox-schema.ts';
 import { lettersOf } from '#core/compose/resilience/experiments/encode.ts';
+import { callKey } from '#core/compose/resilience/experiments/normal-outcome.ts';
 import { message, type ResilienceMessage } from '#core/compose/resilience/message.ts';
 import type { HttpResponse } from '#core/compose/resilience/recording/response-classifier.ts';
 import { templateOf } from '#core/compose/workload/carried-values.ts';
@@ -121,14 +122,17 @@ const addressIn = (captured: Captured | null): string | null => captured && addr
 const wordsOf = ({ captured }: Step): string =>
   String(captured && pathOf(captured).match(/(?<=\/)[A-Z]?[a-z][a-zA-Z_-]*(?=\/|$)/g));
 
+const callsOf = ({ ownCalls = [] }: Step): string => String([...new Set(ownCalls.map(callKey))].toSorted());
+
 /** Whether two steps have made the same calls, and the jobs of `step` have got no further. How far they get before the next step is chance. */
 const isBehind = (step: Step, other: Step): boolean =>
-  String(step.ownCalls) === String(other.ownCalls) &&
+  callsOf(step) === callsOf(other) &&
   step.changed.every((place) => !step.jobTables?.includes(place) || other.jobTables?.includes(place));
 
 /**
- * One form may create a page and edit it. The two differ in whether they add a row to its table, or remove one. One route may pay an order
- * and cancel it, which differ in their transitions. Only a large order may send a mail, which changes no table.
+ * One form may create a page and edit it. The two differ in whether they add a row to its table, or remove one. Only a second default
+ * address updates the first. One route may pay an order and cancel it, which differ in their transitions. Only a large order may send
+ * a mail, which changes no table.
  */
 function standsFor(first: Step, other: Step): boolean {
   const isSameCode = isBehind(first, other) || isBehind(other, first);
@@ -136,10 +140,11 @@ function standsFor(first: Step, other: Step): boolean {
   const isSame = (place: string): boolean =>
     first.changed.includes(place) &&
     first.appended.includes(place) === other.appended.includes(place) &&
-    first.removed?.includes(place) === other.removed?.includes(place);
+    first.removed?.includes(place) === other.removed?.includes(place) &&
+    (!other.updated?.includes(place) || first.updated?.includes(place) === true);
   return (
     wordsOf(first) === wordsOf(other) &&
-    (other.callees ?? []).every((one) => first.callees?.includes(one)) &&
+    (other.ownCalls ?? []).every(({ to }) => first.ownCalls?.some((call) => call.to === to)) &&
     (other.transitions ?? []).every((one) => first.transitions?.includes(one)) &&
     other.changed.every((place) => byJobs.includes(place) || isSame(place))
   );
@@ -189,12 +194,7 @@ function leftOutOf(steps: readonly Step[], all: readonly Captured[], kinds: read
 }
 
 /** The kinds of write that have only ever failed, and so have no normal outcome. */
-export const refusedIn = (steps: readonly Step[]): string[] =>
-  leftOutOf(
-    steps,
-    steps.flatMap(({ captured }) => (captured && !isReadRequest(captured) ? captured : [])),
-    ['unsuccessful'],
-  );
+export const refusedIn = (journey: Steps): string[] => leftOutOf(journey.steps, exchangesIn(journey), ['unsuccessful']);
 
 /** The logins and logouts that have stored something. One of them may be a write that only looks like one. */
 export const loginsIn = (journey: Steps): string[] =>
@@ -204,8 +204,8 @@ export const loginsIn = (journey: Steps): string[] =>
     ['login', 'logout'],
   );
 
-export function whyUnmatched(patterns: readonly string[], steps: readonly Step[]): string {
-  const refused = refusedIn(steps).join(', ');
+export function whyUnmatched(patterns: readonly string[], journey: Steps): string {
+  const refused = refusedIn(journey).join(', ');
   return `no learned write matches ${patterns.join(', ')}${refused && `; these did not succeed in the smoke test: ${refused}`}`;
 }
 

@@ -128,7 +128,7 @@ function noteEachServiceOnce(record: (event: RecordedEvent) => void): (service: 
 }
 
 function openingNotesOf({ stores, journey }: Site): ResilienceMessage[] {
-  const lists = { refused: listOf(refusedIn(journey.steps)), logins: listOf(loginsIn(journey)) };
+  const lists = { refused: listOf(refusedIn(journey)), logins: listOf(loginsIn(journey)) };
   return [
     ...Object.entries(lists).flatMap(([name, names]) => (names ? message(`resilience.write.${name}`, { names }) : [])),
     ...stores.untracked.map(({ service, cause }) => message('resilience.write.untracked', { service, cause })),

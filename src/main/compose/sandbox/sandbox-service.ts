@@ -89,7 +89,7 @@ export class SandboxService {
     const session = this.#dependencies.session();
     const releaseLock = lockForRun(await client.call('cluster.picture', undefined));
     let assessment: SandboxAssessment;
-    let expiring: string[];
+    let writes: LearnedWrite[];
     try {
       const { requests } = await learning.endCapture();
       learning.onCaptured = null;
@@ -98,8 +98,7 @@ export class SandboxService {
       const services = new Services({ session, gates, client, signal });
       const storingReads = requests.flatMap((one) => (one.isWrite && one.label.startsWith('GET ') ? one.label : []));
       const named = await namedWrites(options, sandbox.writes, journey);
-      const writes = [...writesOf(journey, sandbox.writes, storingReads), ...named];
-      expiring = writes.flatMap(({ label, expires, reason }) => (expires && !reason ? label : []));
+      writes = [...writesOf(journey, sandbox.writes, storingReads), ...named];
       services.isOnHost = named.some(({ original }) => original?.request.service === HOST);
       const lastState = await journey.end();
       const isNew = ({ label }: LearnedWrite): boolean => writes.every((one) => one.label !== label);
@@ -108,7 +107,7 @@ export class SandboxService {
       const unmatched = sandbox.writes.filter(
         (pattern) => ![...writes, ...rivals, ...callbacks].some(({ patterns }) => patterns.includes(pattern)),
       );
-      if (unmatched.length > 0) throwUsageError(whyUnmatched(unmatched, journey.steps));
+      if (unmatched.length > 0) throwUsageError(whyUnmatched(unmatched, journey));
       assessment = await runExperiments(
         options,
         { project: session.project.name, stores, gates, services, journey },
@@ -126,7 +125,7 @@ export class SandboxService {
       releaseLock();
     }
     const traffic =
-      options.faults.length === 0 || signal.aborted ? null : await this.#underTraffic(options, assessment, expiring);
+      options.faults.length === 0 || signal.aborted ? null : await this.#underTraffic(options, assessment, writes);
     return assessment.report(Date.now(), traffic);
   }
 
@@ -134,11 +133,16 @@ export class SandboxService {
   async #underTraffic(
     options: SandboxOptions,
     assessment: SandboxAssessment,
-    expiring: string[],
+    writes: readonly LearnedWrite[],
   ): Promise<ResilienceReport | null> {
     const { learning, runUnderTraffic } = this.#dependencies;
     const { signal, onEvents, onProgress } = options;
     const record = (event: RecordedEvent): void => (assessment.add(event), onEvents?.([event]));
+    // An expiring signature would fail from some moment on, as if the project had not recovered.
+    const expiring = writes.flatMap(({ label, expires, reason }) => (expires && !reason ? label : []));
+    const labels = writes.map(({ template, expires }) =>
+      template && !expires ? learning.labelOf(template.noted.captured) : undefined,
+    );
     const unsent = message('resilience.write.expiring', { names: expiring.join(', ') });
     if (expiring.length > 0) record({ type: 'note', atMs: Date.now(), note: unsent });
     let held: RecordedEvent[] | null = [];
@@ -146,7 +150,7 @@ export class SandboxService {
       onProgress({ step: 'watching', trial: null, done: 0, of: 0, leftMs: 0, report: assessment.report(Date.now()) });
       this.isChoosing = options.usesLearned === true;
       if (options.usesLearned)
-        await chooseTraffic(options, assessment.experiments, expiring).finally(() => (this.isChoosing = false));
+        await chooseTraffic(options, assessment.experiments, labels).finally(() => (this.isChoosing = false));
       return await runUnderTraffic({
         ...options,
         learned: options.usesLearned ? learning.workload() : null,
