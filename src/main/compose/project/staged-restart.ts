@@ -13,6 +13,12 @@ import type { HookOptions } from './service-hooks.ts';
 const ABSENCE_MS = 3_000;
 
 type Address = { network: string; address: string };
+/** Null until a tap has reported them. */
+type Ports = readonly number[] | null;
+type Held = Address & { node: string; ports: Ports };
+
+/** The addresses that each project's containers have had before and after a move. */
+const heldIn = new WeakMap<ProjectSession, Held[]>();
 
 export async function hasHooks(project: ProjectSession, node: string): Promise<boolean> {
   return Object.values(await project.hooks.of(project.container(node))).flat().length > 0;
@@ -41,15 +47,34 @@ export async function restartWithNewAddress(
   by: Actor,
   options: HookOptions,
 ): Promise<void> {
-  const dynamic = await dynamicAddresses(project, node);
+  const [dynamic, ports] = [await dynamicAddresses(project, node), project.taps.listeningPorts(node)];
+  const avoided = [...dynamic, ...leftByOthers(project, node, ports, dynamic)];
   await stopForRestart(project, node, by, options);
-  const release = await occupy(project, dynamic);
+  const release = await occupy(project, avoided);
   await project.do(node, 'start', by).finally(release);
-  const reused = (await dynamicAddresses(project, node)).find(({ network, address }) =>
+  const now = await dynamicAddresses(project, node);
+  const held = [...dynamic, ...now].map((one) => ({ ...one, node, ports }));
+  heldIn.set(project, [...(heldIn.get(project) ?? []), ...held]);
+  const reused = now.find(({ network, address }) =>
     dynamic.some((old) => old.network === network && old.address === address),
   );
   if (reused !== undefined)
     throw new OrreryError('engine-failed', { reason: `${node} was restarted, but kept its address ${reused.address}` });
+}
+
+/**
+ * The free addresses at which another container has served one of these ports. A connect to a vanished address is retried for
+ * minutes, and would then reach the wrong server, such as a replica in place of its primary.
+ */
+function leftByOthers(project: ProjectSession, node: string, ports: Ports, own: Address[]): Address[] {
+  const inUse = project.containers.flatMap(({ container }) => container.addresses);
+  return (heldIn.get(project) ?? []).filter(
+    (one) =>
+      one.node !== node &&
+      !inUse.includes(one.address) &&
+      (one.ports === null || ports === null || one.ports.some((port) => ports.includes(port))) &&
+      own.some(({ network }) => network === one.network),
+  );
 }
 
 /** Keeps the containers stopped for `downMs`, counted from the last one's exit. */
@@ -114,7 +139,12 @@ async function dynamicAddresses(project: ProjectSession, node: string): Promise<
 /** Returns the function that releases the addresses. Neither rejects: a placeholder that is closed removes itself. */
 async function occupy(project: ProjectSession, addresses: readonly Address[]): Promise<() => Promise<void>> {
   const holders = await Promise.allSettled(
-    addresses.map(async ({ network, address }) => project.engine.taps?.takeAddress(network, address)),
+    [...Map.groupBy(addresses, ({ network }) => network)].map(async ([network, same]) =>
+      project.engine.taps?.takeAddresses(
+        network,
+        same.map(({ address }) => address),
+      ),
+    ),
   );
   return async () => {
     await Promise.allSettled(holders.map(async (one) => (one.status === 'fulfilled' ? one.value?.() : null)));

@@ -25,8 +25,8 @@ export interface TapHost {
   /** Starts a tap in an empty network namespace of its own. */
   startIsolatedTap(): Promise<TapProcess>;
   /**
-   * Reserves a free IP address in a network. Starts idle containers until one of them is assigned that address.
-   * Resolves with a function that releases the address.
+   * Reserves free IP addresses in a network. Starts idle containers until each address is assigned to one of them.
+   * Resolves with a function that releases the addresses.
    */
-  takeAddress(network: string, address: string): Promise<() => Promise<void>>;
+  takeAddresses(network: string, addresses: readonly string[]): Promise<() => Promise<void>>;
 }

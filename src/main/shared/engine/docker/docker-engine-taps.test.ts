@@ -18,7 +18,7 @@ test('a tap that cannot be attached to leaves no container behind', async () => 
   } as unknown as DockerClient;
   const taps = new DockerTaps({ client, image: async () => 'orrery', labels: {}, hasControlGroups: async () => true });
   await expect(taps.startTap(null)).rejects.toMatchObject({ code: 'engine-unavailable' });
-  await expect(taps.takeAddress('net', '172.18.0.2')).rejects.toThrow('connection lost');
+  await expect(taps.takeAddresses('net', ['172.18.0.2'])).rejects.toThrow('connection lost');
   expect(containers).toEqual(new Set());
 });
 

@@ -23,10 +23,10 @@ const PIDS = 32;
 export const LOW_MEMORY_FLAGS = ['--max-semi-space-size=1', '--single-threaded'];
 const GONE_LIMIT_MS = 10_000;
 /**
- * Maximum number of idle placeholder containers that `takeAddress` starts to occupy a stopped container's old IP
- * address. Docker assigns addresses in order, so a few suffice.
+ * How many idle placeholder containers `takeAddresses` starts for addresses that it does not need. Docker assigns
+ * addresses in order, so a few suffice.
  */
-const PLACEHOLDERS_MAX = 4;
+const MISSES_MAX = 4;
 const ERROR_TEXT_MAX = 2_000;
 
 export type DockerTapsOptions = {
@@ -80,10 +80,10 @@ export class DockerTaps implements TapHost {
   }
 
   /**
-   * Tries to block `address` by starting idle placeholder containers until Docker assigns it to one of them. Returns a
-   * function that removes them.
+   * Tries to block `addresses` by starting idle placeholder containers until Docker has assigned each to one of them.
+   * Returns a function that removes them.
    */
-  async takeAddress(network: string, address: string): Promise<() => Promise<void>> {
+  async takeAddresses(network: string, addresses: readonly string[]): Promise<() => Promise<void>> {
     const { client, image, labels } = this.#options;
     const { docker, call } = client;
     const placeholders: TapProcess[] = [];
@@ -100,11 +100,12 @@ export class DockerTaps implements TapHost {
       Cmd: [...LOW_MEMORY_FLAGS, '-e', 'process.stdin.resume()'],
     });
     try {
-      for (let tries = 0; tries < PLACEHOLDERS_MAX; tries += 1) {
+      const free = new Set(addresses);
+      for (let misses = 0; free.size > 0 && misses < MISSES_MAX;) {
         const container = await call(docker.createContainer(await options()));
         placeholders.push(await startOrRemove(client, container));
         const { NetworkSettings: settings } = await call(container.inspect());
-        if (settings.Networks[network]?.IPAddress === address) break;
+        if (!free.delete(settings.Networks[network]?.IPAddress ?? '')) misses += 1;
       }
       return release;
     } catch (error) {
