@@ -245,3 +245,15 @@ test('a partial write names the columns of a table that it has changed only in p
     places: 'db: images.deleted',
   });
 });
+
+test('a log in which a failed request has left one of its two rows is named only as kept', () => {
+  const normal = { rows: [order, ...entries] };
+  const notes = new Notes([{ request: 'POST /orders', appended: [] }], { logs: ['db: log'] }).learn(0, normal);
+  const plan = { write: 0, sent: [0], action: at('cut-before', ORDER) };
+  for (const _ of [1, 2]) notes.run(plan, { rows: entries.slice(0, 1), statuses: [500] });
+  notes.run({ write: 0, sent: [0] }, normal);
+  expect(writeRowsOf(notes.experiments, 0)[0]?.cells[0]?.weaknesses[0]?.said.values).toMatchObject({
+    kept: 'db: log',
+    places: 'db: orders',
+  });
+});

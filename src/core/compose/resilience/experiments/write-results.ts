@@ -283,11 +283,14 @@ function weaknessOf(experiments: Experiments, experiment: Recorded, cause: Cause
   // A table of which one column is kept and another is missing must not be named as a whole.
   const isSplit = (one: Difference): boolean =>
     variant === 'partial-write' && kept.some((name) => name.startsWith(`${placeOf(one)}.`));
+  // A log in which it has left one of two rows must not be named as both kept and missing.
+  const unlogged = differences.filter((one) => !logs?.includes(placeOf(one)));
+  const named = unlogged.length > 0 ? unlogged : differences;
   const said = message(`resilience.write.seen.${variant}`, {
     request: requests[0] ?? '',
     other: requests.at(-1) ?? '',
     status: responses.map(({ status }) => status ?? '–').join(', '),
-    places: listOf(differences.map((one) => (isSplit(one) ? nameOf(one) : placeOf(one)))) || 'none',
+    places: listOf(named.map((one) => (isSplit(one) ? nameOf(one) : placeOf(one)))) || 'none',
     ...(shown && { reads: listOf(shown.map(placeOf)) }),
     kept: listOf(kept) || 'none',
     time: formatRoundedMs(longestWaitMs(experiments, experiment, cause)),
