@@ -100,11 +100,19 @@ function pairRows(
   expected: Change[],
   seen: Change[],
 ): { values: Difference[]; paired: Set<Change> } {
-  const pairs = expected
-    .flatMap((wanted) =>
-      seen.map((found) => ({ wanted, found, values: compareCells(table, op, wanted.cells, found.cells) })),
-    )
-    .toSorted((a, b) => a.values.length - b.values.length);
+  const all = expected.flatMap((wanted) =>
+    seen.map((found) => ({ wanted, found, values: compareCells(table, op, wanted.cells, found.cells) })),
+  );
+  // In a young table an old id equals a new one, and so matches several rows. The row with the fewest matches chooses first.
+  const matches = Map.groupBy(
+    all.flatMap(({ wanted, found, values }) => (values.length === 0 ? [wanted, found] : [])),
+    (row) => row,
+  );
+  const choicesOf = ({ wanted, found }: (typeof all)[number]): number =>
+    Math.min(matches.get(wanted)?.length ?? 0, matches.get(found)?.length ?? 0);
+  const pairs = all.toSorted(
+    (a, b) => a.values.length - b.values.length || (a.values.length === 0 ? choicesOf(a) - choicesOf(b) : 0),
+  );
   const paired = new Set<Change>();
   const values = pairs.flatMap(({ wanted, found, values: own }) => {
     if (paired.has(wanted) || paired.has(found)) return [];
