@@ -96,6 +96,18 @@ export function chainOf(
   return steps.size > STEPS_MAX ? [plainStep(write)] : [...since, write].flatMap((noted) => steps.get(noted) ?? []);
 }
 
+/** The steps from the one that began the last one's session. All of them if it began earlier, or has no cookie. */
+export function sinceSessionBegan(steps: readonly Step[]): Step[] {
+  const all = steps.map(({ noted }) => noted);
+  const issuers = all.slice(-1).flatMap((write) => cookieIssuers(write, all.slice(0, -1)));
+  return steps.slice(
+    Math.max(
+      0,
+      all.findIndex((noted) => issuers.includes(noted)),
+    ),
+  );
+}
+
 /** The chains to try, each longer than the last. Writes that only share the session are added one by one, the latest first. */
 export function* chainsOf(
   history: readonly Noted[],

@@ -113,8 +113,9 @@ export function cartClientOf(context: Context, write: number): Client | null {
   const isShared = ({ noted }: Step): boolean => addsTo(context, write, noted, stocksOf(context, write));
   const carts = template ? ownCartsOf(template.history, template, isShared) : [];
   const own = writes.freshCopyOf(write);
-  // A fresh copy starts before its steps, where the name is still free.
-  const copies = own ? [carts[0] ?? own] : carts;
+  // A fresh copy starts before its steps, where the name is still free. The fewer they are, the more two clients share.
+  const isShorter = own?.steps.length && own.steps.length < (carts[0]?.steps.length ?? 0);
+  const copies = own ? [(!isShorter && carts[0]) || own] : carts;
   return copies[0]?.steps.length ? clientOf(context, write, ...copies) : null;
 }
 

@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest';
-import { asOtherRequest, ownCartsOf, siblingsOf, type FreshCopy } from './fresh-copies.ts';
+import { Values } from '#core/compose/resilience/experiments/encode.ts';
+import { call, inserted } from '#core/compose/resilience/experiments/experiments.testing.ts';
+import { asOtherRequest, beginsAnew, ownCartsOf, siblingsOf, type FreshCopy } from './fresh-copies.ts';
 import { lastWriteOf } from './smoke-test.testing.ts';
 
 /** Each line is a request, its body, and the id in its response. */
@@ -112,4 +114,29 @@ test('a variant gets another delivery id, unless its signature cannot be renewed
   const [id, delivery] = idsOf({ 'x-delivery': 'evt_1' });
   expect([id, delivery]).toEqual([expect.stringMatching(/^evt_1\d{8}$/), id]);
   expect(idsOf({ 'x-delivery': 'evt_1', 'x-signature': 'abc' })).toEqual(['evt_1', 'evt_1']);
+});
+
+test('a cart in a session is first filled again without the steps that came before that session', async () => {
+  const ok = (body: object, headers = {}) => ({ status: 200, headers, body: JSON.stringify(body) });
+  const headers = { cookie: 'cart=0123456789abcdef' };
+  const write = lastWriteOf([
+    { target: '/products', body: {}, response: ok({ id: 41 }) },
+    { target: '/cart/items', body: { productId: 41 }, response: ok({}, { 'set-cookie': headers.cookie }) },
+    { target: '/cart/pay', body: {}, headers, response: ok({}) },
+  ]);
+  const [first] = write.freshCopies();
+  expect([first?.state, first && (await requestsOf(first))]).toEqual([1, ['web:80/cart/items', 'web:80/cart/pay']]);
+  expect([...write.freshCopies()].map(({ state }) => state)).toContain(0);
+});
+
+const [INSERT, UPDATE] = [call('INSERT orders'), call('UPDATE orders')];
+
+test.each([
+  ['creates the order that the smoke test has changed', [], UPDATE, INSERT, true],
+  ['creates one, as the smoke test has', ['db: orders'], INSERT, INSERT, false],
+  ['has an upsert that now finds no row', [], INSERT, INSERT, false],
+  ['has a job that creates one', [], UPDATE, { ...INSERT, isJob: true as const }, false],
+])('whether a repeat begins anew if it %s', (_, appended, original, repeated, expected) => {
+  const repeat = { calls: [repeated], changes: new Values().encode([inserted('orders', { id: 2 })]) };
+  expect(beginsAnew({ changed: ['db: orders'], appended, ownCalls: [original] }, repeat)).toBe(expected);
 });

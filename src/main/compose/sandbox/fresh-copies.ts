@@ -3,12 +3,23 @@
  * lives in memory. Such a copy has other texts, or repeats the steps that led up to the write.
  */
 import { randomInt } from 'node:crypto';
+import { placeOf, placeUsedBy } from '#core/compose/resilience/experiments/encode.ts';
+import { isInsert } from '#core/compose/resilience/experiments/points.ts';
+import type { Experiment, ExperimentCall } from '#core/compose/resilience/recording/experiment-events.ts';
 import type { HttpResponse } from '#core/compose/resilience/recording/response-classifier.ts';
 import { isFreeText, markableOf, type BodyField } from '#core/compose/workload/body-fields.ts';
 import { templateOf } from '#core/compose/workload/carried-values.ts';
 import { ownIdsOf, renamedIdsOf, renameIn, withOtherIdentity } from '#core/compose/workload/delivery-identity.ts';
 import { fieldsIn, isAuthenticated, type Captured, type Noted } from '#core/compose/workload/learned-requests.ts';
-import { ChainCopy, chainOf, chainsOf, markStep, plainStep, type Step } from '#core/compose/workload/write-steps.ts';
+import {
+  ChainCopy,
+  chainOf,
+  chainsOf,
+  markStep,
+  plainStep,
+  sinceSessionBegan,
+  type Step,
+} from '#core/compose/workload/write-steps.ts';
 import { ProjectRequest } from '../resilience/project-request.ts';
 
 /** Null unless the response is a success like `original`. */
@@ -38,6 +49,22 @@ export type History = ReadonlyMap<Noted, { state: number; appended: string[]; ch
 const AS_SENT = { keepsRecipients: true };
 
 export const randomDigits = (): string => String(randomInt(1e7, 1e8));
+
+/**
+ * Whether a repeat has created a record where the smoke test only changed one. A session in memory may have lost its cart, and
+ * the repeat then runs other code.
+ */
+export function beginsAnew(
+  { changed, appended, ownCalls = [] }: { changed: string[]; appended: string[]; ownCalls?: ExperimentCall[] },
+  { calls, changes }: Pick<Experiment, 'calls' | 'changes'>,
+): boolean {
+  const insertsInto = (some: readonly ExperimentCall[], place: string): boolean =>
+    some.some((call) => !call.isJob && isInsert(call) && placeUsedBy(call) === place);
+  return changes
+    .flatMap((row) => (row.op === 'insert' ? placeOf(row) : []))
+    .filter((place) => changed.includes(place) && !appended.includes(place))
+    .some((place) => insertsInto(calls, place) && !insertsInto(ownCalls, place));
+}
 
 /** Placeholders stand for the ids that name a record, so those stay. */
 export const textsOf = ({ noted, captured }: Step): BodyField[] =>
@@ -95,6 +122,9 @@ export function* freshCopiesOf(history: History, write: Step): Generator<FreshCo
   for (const fields of choices.values()) yield freshCopyOf(history, [write], () => fields);
   const labels = [...history.keys()].map(({ label }) => label);
   for (const { steps } of chainsOf([...history.keys()], write.noted, labels)) {
+    // What the smoke test has set up before, such as a product or a coupon, is in the state, where two clients can share it.
+    const own = sinceSessionBegan(steps);
+    if (own.length < steps.length) yield freshCopyOf(history, own);
     yield freshCopyOf(history, steps);
     yield freshCopyOf(history, steps, (step) => textsOf(step).filter(isFreeText));
   }

@@ -43,7 +43,7 @@ export const LATER_STATES_MAX = 3;
 
 type IsQuery = (captured: Captured) => boolean;
 
-export type LearnedWrite = Pick<Step, 'state' | 'sentMs' | 'appended' | 'changed' | 'appendedBefore'> & {
+export type LearnedWrite = Pick<Step, 'state' | 'sentMs' | 'appended' | 'changed' | 'appendedBefore' | 'ownCalls'> & {
   /** The columns in which any step has replaced one value with another. */
   rewritten?: string[];
   label: string;
@@ -313,6 +313,7 @@ export function writesOf(
         sentMs,
         appended,
         changed: step.changed,
+        ownCalls: step.ownCalls ?? [],
         appendedBefore,
         rewritten,
         alsoNormal: captured ? withOtherFlags(captured.response, keptColumns) : [],

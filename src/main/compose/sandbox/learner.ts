@@ -34,7 +34,7 @@ import type {
   ExperimentPlan,
 } from '#core/compose/resilience/recording/experiment-events.ts';
 import { pollsOf, watchSlowLoops } from './background.ts';
-import type { FreshCopy } from './fresh-copies.ts';
+import { beginsAnew, type FreshCopy } from './fresh-copies.ts';
 import { FreshIds } from './fresh-ids.ts';
 import { HeadStarts } from './head-start.ts';
 import { renewSession } from './logins.ts';
@@ -332,9 +332,11 @@ export class Learner {
     }
   }
 
-  /** An application may also ignore a request that it remembers. */
+  /** An application may also ignore a request that it remembers, or begin anew because it has forgotten a record. */
   #isRepeated(plain: Experiment): boolean {
-    return rejection(plain) === null && (plain.changes.length > 0 || this.#changedBy(plain.write).length === 0);
+    const learned = this.#context.bench.writes.learned[plain.write];
+    if (rejection(plain) !== null || (learned && beginsAnew(learned, plain))) return false;
+    return plain.changes.length > 0 || this.#changedBy(plain.write).length === 0;
   }
 
   /** The tables that the write has changed in the smoke test. */
