@@ -104,9 +104,9 @@ export const writeRemedies: Record<ResilienceMessage['text'], Text> = {
     'Mantenga el trabajo en una cola duradera hasta confirmar sus cambios, y reinténtelo tras un error.',
   ],
   'resilience.write.fix.commit': [
-    'The job can start before the transaction has committed, and then misses its rows. Enqueue it after the COMMIT, or in the transaction itself.',
-    'La tâche peut démarrer avant la validation de la transaction, et ne trouve alors pas ses lignes. Mettez-la en file après le COMMIT, ou dans la transaction elle-même.',
-    'El trabajo puede empezar antes de que se confirme la transacción, y entonces no encuentra sus filas. Encólelo tras el COMMIT, o en la propia transacción.',
+    'The job can start before the transaction has committed, and then misses its rows, or has its result overwritten. Enqueue it after the COMMIT, or in the transaction itself.',
+    'La tâche peut démarrer avant la validation de la transaction, et ne trouve alors pas ses lignes, ou voit son résultat écrasé. Mettez-la en file après le COMMIT, ou dans la transaction elle-même.',
+    'El trabajo puede empezar antes de que se confirme la transacción, y entonces no encuentra sus filas, o su resultado se sobrescribe. Encólelo tras el COMMIT, o en la propia transacción.',
   ],
   'resilience.write.fix.cursor': [
     'Ids can be committed out of order, so a job that continues after the last id skips a row. Let it mark or delete each row that it has handled, or let the writers take turns.',
