@@ -24,6 +24,13 @@ const racedInPair = (request: string): string => `${request} pair: race`;
 const lostWhenInterrupted = (path: string): string[] =>
   ['cut', 'kill'].map((fault) => `POST /${path} ${fault}: lost-work`);
 
+const CHECKOUT_RACES = [
+  ...['createProduct', 'createProductVariants'].map((name) => `admin-api #${name}`),
+  ...'addItemToOrder setCustomerForOrder applyCouponCode setOrderShippingMethod transitionOrderToState addPaymentToOrder'
+    .split(' ')
+    .map((name) => `shop-api #${name}`),
+].map((name) => racedInPair(`POST server:3000/${name}`));
+
 /** The weak spots, inconclusive checks and untested writes of each recording. */
 const EXPECTED: Record<string, string[]> = {
   'double-booking-old': ['POST /bookings twice: race'],
@@ -178,6 +185,8 @@ const EXPECTED: Record<string, string[]> = {
     'POST /events/*/announcements cut: repeated-write',
     'POST /events/*/announcements kill: repeated-write',
   ],
+  'vendure-3.6.1': CHECKOUT_RACES,
+  'vendure-3.6.3': CHECKOUT_RACES,
   // Both give two collections one slug.
   'vendure-3.7.2': ['POST server:3000/admin-api #CreateCollection twice: race'],
   'vendure-3.7.3': ['POST server:3000/admin-api #CreateCollection twice: race'],
@@ -223,6 +232,14 @@ test.each([
   const [old = [], fixed = []] = ['old', 'new'].map((name) => reportOf(`writes/${project}-${name}`).writes);
   const retest = retestedWrites(withRetests(old, fixed));
   expect([retest.fixed.length, retest.unconfirmed]).toEqual([count, []]);
+});
+
+test('only Vendure 3.6.1 gives a coupon’s last use to two orders', () => {
+  const exceedsLimit = (version: string): boolean =>
+    reportText(reportOf(`writes/vendure-${version}`), { width: 300 }).includes(
+      '#addPaymentToOrder both succeed where only one more fits',
+    );
+  expect(['3.6.1', '3.6.3'].map(exceedsLimit)).toEqual([true, false]);
 });
 
 test('only Vendure 3.7.2 lets the job of a collection overtake its commit', () => {
