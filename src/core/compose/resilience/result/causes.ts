@@ -1,8 +1,8 @@
 /** Groups the weak spots of a report by their cause. Pure. */
 import { WEAKNESS_KINDS } from '../claims/claims.ts';
-import { familyOf } from '../experiments/write-row.ts';
 import type { WeaknessKind } from '../weakness-kind.ts';
 import { sightingsOf, weakSpotKey, type ReportedWeakness, type ResilienceReport } from './report.ts';
+import { isShownByExperiments } from './shown-by-experiments.ts';
 
 /** `weaknesses` has each weak spot from the check that shows it best. `sightings` has those first, and then the others. */
 type Cause = {
@@ -48,17 +48,6 @@ function causeOf(weakness: ReportedWeakness): string {
   return JSON.stringify([kind, remedy, isOwn ? [edge.from, circumstances?.log?.[0]?.source] : null]);
 }
 
-/** A sandbox's experiments show the same defect of a write more precisely than the counts under traffic. */
-function isShownByExperiments({ writes = [] }: ResilienceReport, { kind, proof }: ReportedWeakness): boolean {
-  // The audit names a request by its method and path alone.
-  const addressOf = (request: string): string => request.replace(/ [^/]*/, ' ').replace(/(?:\?| [#(]).*/, '');
-  return writes.some(
-    ({ request, cells }) =>
-      addressOf(request) === addressOf(proof?.request ?? '') &&
-      cells.some(({ weaknesses }) => weaknesses.some((one) => familyOf(one) === familyOf({ kind }))),
-  );
-}
-
 const writesOf = ({ sightings }: Cause): number =>
   sightings.reduce((sum, one) => sum + (one.proof ? countOf(one) : 0), 0);
 
@@ -75,7 +64,7 @@ export function causesOf(report: ResilienceReport, only?: readonly ReportedWeakn
     .flatMap((all) => {
       const [best, ...others] = all.toSorted((a, b) => precisionOf(b) - precisionOf(a) || countOf(b) - countOf(a));
       if (best === undefined || only?.every((one) => weakSpotKey(one) !== weakSpotKey(best))) return [];
-      return isShownByExperiments(report, best) ? [] : { best, others };
+      return isShownByExperiments(report.writes ?? [], all) ? [] : { best, others };
     });
   return [...Map.groupBy(spots, ({ best }) => causeOf(best))]
     .flatMap(([key, group]): Cause | [] => {
