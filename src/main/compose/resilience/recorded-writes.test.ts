@@ -4,6 +4,7 @@
  */
 import { expect, test } from 'vitest';
 import { reportText } from '#core/compose/resilience/formats/report-text.ts';
+import { findingsOf } from '#core/compose/resilience/result/findings.ts';
 import { retestedWrites, withRetests } from '#core/compose/resilience/result/write-retest.ts';
 import { writeFindingsOf } from '#core/compose/resilience/result/write-findings.ts';
 import { fakePorts, RunningCommand } from '../../app/command-line/command-line.testing.ts';
@@ -185,6 +186,7 @@ const EXPECTED: Record<string, string[]> = {
     'POST /events/*/announcements cut: repeated-write',
     'POST /events/*/announcements kill: repeated-write',
   ],
+  'enqueue-swallowed': ['POST web:8000/ cut: partial-write'],
   'vendure-3.6.1': CHECKOUT_RACES,
   'vendure-3.6.3': CHECKOUT_RACES,
   // Both give two collections one slug.
@@ -232,6 +234,13 @@ test.each([
   const [old = [], fixed = []] = ['old', 'new'].map((name) => reportOf(`writes/${project}-${name}`).writes);
   const retest = retestedWrites(withRetests(old, fixed));
   expect([retest.fixed.length, retest.unconfirmed]).toEqual([count, []]);
+});
+
+test('a partial write does not hide the acknowledged writes that an outage of the queue has lost', () => {
+  expect(findingsOf(reportOf('writes/enqueue-swallowed')).map(({ kind }) => kind)).toEqual([
+    'partial-write',
+    'lost-work',
+  ]);
 });
 
 test('only Vendure 3.6.1 gives a coupon’s last use to two orders', () => {
