@@ -6,11 +6,9 @@ import path from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { freePort } from '#containers/shared/free-port.testing.ts';
 import type { Client } from '#contract/contract.ts';
-import { localClient } from '../../shared/command-line/panel-client.ts';
 import { hasControlGroups } from '../../shared/engine/docker/docker-engine.testing.ts';
 import { CANNOT_PAUSE } from '../../shared/engine/docker/docker-engine-projects.ts';
-import { shareCache } from '../../shared/engine/shared-cache.testing.ts';
-import { createPanel, type Panel } from '../../app/panel/panel.ts';
+import { openProject } from './opened-project.testing.ts';
 import { docker } from '../tap/tapped-project.testing.ts';
 import { findComposeTool, type ComposeTool } from './compose-tool.ts';
 import { TEST_TIMEOUT_MS } from '#scripts/test/timeouts.ts';
@@ -21,21 +19,17 @@ const home = mkdtempSync(path.join(os.tmpdir(), 'orrery-compose-'));
 const name = path.basename(home).toLowerCase();
 const folder = path.join(home, name);
 const place = { folder, files: [] };
-let panel: Panel;
+let close: () => Promise<void>;
 let client: Client;
 let tool: ComposeTool;
 
 beforeAll(async () => {
   cpSync(EXAMPLE, folder, { recursive: true });
   tool = await findComposeTool();
-  shareCache(path.join(home, 'panel'));
-  panel = await createPanel({ home: path.join(home, 'panel'), host: 'web' });
-  client = localClient(panel.handlers);
-  await client.call('projects.open', { path: folder });
+  ({ client, close } = await openProject(home, folder));
 });
 afterAll(async () => {
-  client.close();
-  await panel.close();
+  await close();
   await tool.run(place, ['down']);
   rmSync(home, { recursive: true, force: true });
 });

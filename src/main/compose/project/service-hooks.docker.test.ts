@@ -5,10 +5,8 @@ import os from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import type { Client } from '#contract/contract.ts';
-import { localClient } from '../../shared/command-line/panel-client.ts';
-import { shareCache } from '../../shared/engine/shared-cache.testing.ts';
 import { createLeaseHolder } from '../../shared/faults/pause-lease.ts';
-import { createPanel, type Panel } from '../../app/panel/panel.ts';
+import { openProject } from './opened-project.testing.ts';
 import { docker } from '../tap/tapped-project.testing.ts';
 import { findComposeTool } from './compose-tool.ts';
 
@@ -45,7 +43,7 @@ const app = {
 };
 const [STOP, START] = ['drain;signal;', 'up;1234 /shared $5;'];
 
-let panel: Panel;
+let close: () => Promise<void>;
 let client: Client;
 
 beforeAll(async () => {
@@ -53,14 +51,10 @@ beforeAll(async () => {
   writeFileSync(path.join(folder, 'compose.yaml'), JSON.stringify({ services: { app } }));
   writeFileSync(log, '');
   chmodSync(log, 0o666);
-  shareCache(path.join(home, 'panel'));
-  panel = await createPanel({ home: path.join(home, 'panel'), host: 'web' });
-  client = localClient(panel.handlers);
-  await client.call('projects.open', { path: folder });
+  ({ client, close } = await openProject(home, folder));
 });
 afterAll(async () => {
-  client.close();
-  await panel.close();
+  await close();
   rmSync(home, { recursive: true, force: true });
 });
 

@@ -5,9 +5,7 @@ import path from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { PROGRAM_POLL } from '#scripts/test/timeouts.ts';
 import type { Client } from '#contract/contract.ts';
-import { localClient } from '../../shared/command-line/panel-client.ts';
-import { shareCache } from '../../shared/engine/shared-cache.testing.ts';
-import { createPanel, type Panel } from '../../app/panel/panel.ts';
+import { openProject } from './opened-project.testing.ts';
 import { docker } from '../tap/tapped-project.testing.ts';
 
 const home = mkdtempSync(path.join(os.tmpdir(), 'orrery-moves-'));
@@ -22,21 +20,17 @@ const server = {
   ],
 };
 
-let panel: Panel;
+let close: () => Promise<void>;
 let client: Client;
 
 beforeAll(async () => {
   const [folder, services] = [path.join(home, name), { primary: server, replica: server }];
   mkdirSync(folder);
   writeFileSync(path.join(folder, 'compose.yaml'), JSON.stringify({ services }));
-  shareCache(path.join(home, 'panel'));
-  panel = await createPanel({ home: path.join(home, 'panel'), host: 'web' });
-  client = localClient(panel.handlers);
-  await client.call('projects.open', { path: folder });
+  ({ client, close } = await openProject(home, folder));
 });
 afterAll(async () => {
-  client.close();
-  await panel.close();
+  await close();
   rmSync(home, { recursive: true, force: true });
 });
 
