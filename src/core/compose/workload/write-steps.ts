@@ -98,14 +98,11 @@ export function chainOf(
 
 /** The steps from the one that began the last one's session. All of them if it began earlier, or has no cookie. */
 export function sinceSessionBegan(steps: readonly Step[]): Step[] {
-  const all = steps.map(({ noted }) => noted);
-  const issuers = all.slice(-1).flatMap((write) => cookieIssuers(write, all.slice(0, -1)));
-  return steps.slice(
-    Math.max(
-      0,
-      all.findIndex((noted) => issuers.includes(noted)),
-    ),
-  );
+  const earlier = steps.map(({ noted }) => noted);
+  const write = earlier.pop();
+  const issuers = write ? cookieIssuers(write, earlier) : [];
+  const start = earlier.findIndex((noted) => issuers.includes(noted));
+  return steps.slice(Math.max(0, start));
 }
 
 /** The chains to try, each longer than the last. Writes that only share the session are added one by one, the latest first. */
