@@ -14,6 +14,7 @@ import { followHostRequests } from './app/host-requests.ts';
 import { watchInput } from './shared/stores/idle-store.ts';
 import { connectFeeds } from './shared/stores/feeds.ts';
 import { installFonts } from './shared/theme/fonts.ts';
+import { ignoreSecondClicks } from './shared/second-click.ts';
 import { followUrlHash } from './shared/stores/navigation-store.ts';
 
 // Read the CSP nonce from the `nonce` property, because browsers hide the attribute's value from scripts.
@@ -23,6 +24,7 @@ setNonce(nonce);
 
 installFonts();
 watchInput();
+ignoreSecondClicks();
 startClock();
 followUrlHash();
 connectFeeds(getClient());

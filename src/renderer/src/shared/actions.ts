@@ -22,7 +22,9 @@ import { pauseAnimations } from './stores/idle-store.ts';
 import { navigationStore, openPage } from './stores/navigation-store.ts';
 import { clusterStore } from './stores/cluster-store.ts';
 
+/** Shows a notification in place of the current one. A queued notification would be out of date when it appears. */
 export function notify(notice: NotificationData): void {
+  notifications.clean();
   notifications.show({
     withBorder: true,
     closeButtonProps: { 'aria-label': t('action.close') },
@@ -89,8 +91,6 @@ export async function openProject(request: OpenProjectInput): Promise<boolean> {
 }
 
 function showChanges(changes: ProjectChanges): void {
-  // Only one notification is visible at a time, so the report of an earlier update would stand in for this one.
-  notifications.clean();
   const [title, ...rest] = reportLines(changes).map(({ kind, ...values }) => t(`projects.updated.${kind}`, values));
   notify({
     color: changes.unchecked.length > 0 ? 'yellow' : 'teal',

@@ -143,6 +143,7 @@ const KEYS: readonly [keys: string, does: MessageKey][] = [
   ['K', 'keys.kill'],
   ['R', 'keys.respawn'],
   ['F', 'keys.break'],
+  ['Ctrl Z / ⌘ Z', 'keys.undo'],
   ['Esc', 'keys.close'],
   ['?', 'keys.keys'],
 ];

@@ -20,6 +20,7 @@ import { selectNodes } from '../../shared/stores/selection-store.ts';
 import { toneOf } from '../../shared/ui/StateText.tsx';
 import { DemoTraffic } from './DemoTraffic.tsx';
 import { RunningTest, useRunningTest } from '../../shared/parts/RunningTest.tsx';
+import { UndoButton } from './UndoButton.tsx';
 import styles from './frame.module.css';
 
 const onMac = /mac/i.test(navigator.platform);
@@ -37,6 +38,7 @@ export function TopBar() {
       <DemoTraffic />
       <OpenProjectButton />
       <RunControl disabled={!connected} />
+      <UndoButton />
       <Button
         variant="subtle"
         color="gray"

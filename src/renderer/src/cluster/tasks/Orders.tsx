@@ -1,18 +1,19 @@
 /** Lists the newest orders (task batches) with their progress, and the tasks of the selected order. */
 import { Button, NumberInput, Progress } from '@mantine/core';
+import { useDidUpdate } from '@mantine/hooks';
 import { useCallback, useState } from 'react';
 import { BATCH_TASKS_MAX, type BatchView, type TaskView } from '#protocol/tasks.ts';
 import { formatMs } from '#core/shared/format.ts';
 import { callPanel } from '../../shared/actions.ts';
 import { getClient } from '../../shared/bridge.ts';
 import { t } from '../messages/i18n.ts';
-import { usePolled } from '../../shared/parts/use-polled.ts';
+import { useFetched } from '../../shared/parts/use-fetched.ts';
 import { fireAndForget, onFormSubmit } from '../../shared/event-handlers.ts';
 import { useIsLive } from '../../shared/player/playback.ts';
 import { useNowMs } from '../../shared/stores/clock-store.ts';
 import { Outcome } from '../../shared/ui/StateText.tsx';
 import { RowButton, Table } from '../../shared/ui/Table.tsx';
-import { FRUITS, isFinal, itemName, leftMs, payloadsOf, type Basket } from './task-view.ts';
+import { FRUITS, itemName, leftMs, payloadsOf, POLL_MS, untilFinal, type Basket } from './task-view.ts';
 
 const ORDERS_MAX = 50;
 const ITEMS_SHOWN = 150;
@@ -24,9 +25,10 @@ type Props = {
   onTable: (batch: string) => void;
 };
 
+const fetchOrders = () => getClient().call('tasks.batches', { limit: ORDERS_MAX });
+
 export function Orders({ chosen, onChoose, onItem, onTable }: Props) {
-  const fetchPage = useCallback(() => getClient().call('tasks.batches', { limit: ORDERS_MAX }), []);
-  const batches = usePolled(fetchPage, () => true);
+  const batches = useFetched(fetchOrders, { pollMs: () => POLL_MS }).value;
   if (!batches) return null;
   if (batches.length === 0) return <p className="pad dim">{t('orders.none')}</p>;
   const open = batches.find(({ id }) => id === chosen) ?? batches[0];
@@ -82,9 +84,9 @@ function Items({ batch, onItem, onTable }: { batch: BatchView; onItem: Props['on
   const nowMs = useNowMs(1_000);
   const { id } = batch;
   const fetchPage = useCallback(() => getClient().call('tasks.search', { batch: id, after: null, limit: 1_000 }), [id]);
-  // Polling stops once all tasks have finished. This key changes when the order is retried, which restarts the polling.
-  const again = `${batch.round} ${batch.ended_at ?? ''} ${batch.failed}`;
-  const newestFirst = usePolled(fetchPage, (tasks) => !tasks.every(({ status }) => isFinal(status)), { again }) ?? [];
+  const { value: newestFirst = [], refresh } = useFetched(fetchPage, { pollMs: (tasks) => untilFinal(...tasks) });
+  // A retry of the order makes finished tasks pending again.
+  useDidUpdate(refresh, [batch.round, batch.ended_at, batch.failed]);
   const timeLeft = (task: TaskView): string => {
     const ms = leftMs(task, nowMs);
     return ms === null ? '' : t('orders.left', { seconds: Math.ceil(ms / 1_000) });

@@ -1,13 +1,14 @@
 /** Virtualised table of tasks, newest first. */
 import { Button, CloseButton, Select } from '@mantine/core';
-import { useCallback, useState } from 'react';
-import type { TaskEventView, TaskView } from '#protocol/tasks.ts';
+import { useCallback } from 'react';
+import type { AttemptsResponse, TaskEventView, TaskView } from '#protocol/tasks.ts';
 import { formatMs } from '#core/shared/format.ts';
 import { callPanel } from '../../shared/actions.ts';
 import { getClient } from '../../shared/bridge.ts';
+import { describeFailure } from '../../shared/messages/describe-error.ts';
 import { t } from '../messages/i18n.ts';
 import { NodeChip } from '../../shared/parts/NodeChip.tsx';
-import { usePolled } from '../../shared/parts/use-polled.ts';
+import { useFetched } from '../../shared/parts/use-fetched.ts';
 import { fireAndForget } from '../../shared/event-handlers.ts';
 import { useCluster } from '../../shared/stores/cluster-store.ts';
 import { Outcome, toneOf } from '../../shared/ui/StateText.tsx';
@@ -15,7 +16,7 @@ import { RowButton, Table } from '../../shared/ui/Table.tsx';
 import { TextBox } from '../../shared/ui/fields.tsx';
 import { formatClock } from '../../shared/ui/format-clock.ts';
 import { Section } from '../../shared/ui/layout.tsx';
-import { NO_FILTER, isFinal, KIND_CHOICES, payloadText, STATUS_CHOICES, type Filter } from './task-view.ts';
+import { NO_FILTER, KIND_CHOICES, payloadText, POLL_MS, STATUS_CHOICES, type Filter } from './task-view.ts';
 import styles from './tasks.module.css';
 
 type Props = { tasks: readonly TaskView[]; chosen: string | null; onChoose: (id: string) => void };
@@ -121,16 +122,11 @@ export function TaskFilters({ filter, onChange, onRedrive }: FilterProps) {
 
 /** Timeline of one task's attempts. */
 export function TaskAttempts({ id, onClose }: { id: string; onClose: () => void }) {
-  /**
-   * Incremented when the user retries the task. The change restarts polling, which stops once the task has finished.
-   */
-  const [retryCount, setRetryCount] = useState(0);
   const read = useCallback(() => getClient().call('tasks.attempts', { id }), [id]);
-  const response = usePolled(read, ({ status }) => !isFinal(status), { again: retryCount });
-  const retry = async (): Promise<void> => {
-    await callPanel('tasks.redrive', { ids: [id] });
-    setRetryCount((previous) => previous + 1);
-  };
+  // Any client can retry a failed task, so only a task that is done is final.
+  const pollMs = ({ status }: AttemptsResponse): number | null => (status === 'done' ? null : POLL_MS);
+  const { value: response, error, refresh } = useFetched(read, { pollMs });
+  const retry = (): Promise<void> => callPanel('tasks.redrive', { ids: [id] }).then(refresh);
   const first = response?.history[0];
   return (
     <Section
@@ -139,6 +135,7 @@ export function TaskAttempts({ id, onClose }: { id: string; onClose: () => void 
     >
       <div className="pad scroll" tabIndex={0} role="group" aria-label={t('attempts.title')}>
         <p className="mono">{id}</p>
+        {error && <p className="dim">{describeFailure(error).what}</p>}
         {response && (
           <p className="dim">
             <Outcome status={response.status}>{t(`task.${response.status}`)}</Outcome>{' '}

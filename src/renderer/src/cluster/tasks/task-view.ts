@@ -58,4 +58,9 @@ export function leftMs({ payload, status, updated_at: assignedAt }: TaskView, no
   return typeof durationS === 'number' ? Math.max(0, Date.parse(assignedAt) + durationS * 1_000 - nowMs) : null;
 }
 
-export const isFinal = (status: TaskView['status']): boolean => status === 'done' || status === 'failed';
+/** Tasks change without a journal event, so the page polls them. */
+export const POLL_MS = 1_000;
+
+/** The delay until the next poll; null once all these tasks have finished. */
+export const untilFinal = (...tasks: Pick<TaskView, 'status'>[]): number | null =>
+  tasks.every(({ status }) => status === 'done' || status === 'failed') ? null : POLL_MS;

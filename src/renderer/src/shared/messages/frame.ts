@@ -8,6 +8,12 @@ export const frame = {
   'rail.test': ['Test', 'Tester', 'Probar'],
   'rail.data': ['Data', 'Données', 'Datos'],
   'rail.learn': ['Learn', 'Apprendre', 'Aprender'],
+  'undo.do': ['Undo', 'Annuler', 'Deshacer'],
+  'undo.deleted': ['Deleted {name}.', 'Suppression de {name} effectuée.', 'Se eliminó {name}.'],
+  'undo.restored': ['Restored {name}.', 'Restauration de {name} effectuée.', 'Se restauró {name}.'],
+  'undo.restore': ['Restore {name}', 'Restaurer {name}', 'Restaurar {name}'],
+  'undo.nothing': ['Nothing to restore', 'Rien à restaurer', 'Nada que restaurar'],
+  'keys.undo': ['Undo the last deletion', 'Annuler la dernière suppression', 'Deshacer la última eliminación'],
   'keys.title': ['Keyboard shortcuts', 'Raccourcis clavier', 'Atajos de teclado'],
   'keys.find': [
     'Find an action, node or page',

@@ -9,7 +9,7 @@ import type { NodeSnapshot } from '#core/shared/state/cluster-snapshot.ts';
 import type { JournalEvent } from '#core/shared/state/journal.ts';
 import { exceeds, TOLERANCES } from '#core/shared/statistics.ts';
 import { getClient } from '../bridge.ts';
-import { usePolled } from '../parts/use-polled.ts';
+import { useFetched } from '../parts/use-fetched.ts';
 import { windowNowMs } from './clock-store.ts';
 import { clusterStore, useCluster } from './cluster-store.ts';
 
@@ -95,6 +95,6 @@ export function useCompareDuringFaults(): void {
       [...names].map((name) => [name, { beforeMs: before.get(name) ?? null, nowMs: now.get(name) ?? null }]),
     );
   }, [faultStartMs]);
-  const edges = usePolled(compare, () => faultStartMs !== null) ?? NONE;
+  const edges = useFetched(faultStartMs === null ? null : compare, { pollMs: () => 1_000 }).value ?? NONE;
   useEffect(() => comparisonStore.setState({ edges: faultStartMs === null ? NONE : edges }), [edges, faultStartMs]);
 }

@@ -8,7 +8,7 @@ import { createStore } from 'zustand/vanilla';
  */
 export type ConnectionState = { connected: boolean; hasConnected: boolean; lostAtMs: number | null; refused: boolean };
 
-const connectionStore = createStore<ConnectionState>(() => ({
+export const connectionStore = createStore<ConnectionState>(() => ({
   connected: false,
   hasConnected: false,
   lostAtMs: null,

@@ -12,7 +12,7 @@ const INPUTS = ['pointermove', 'pointerdown', 'keydown', 'wheel', 'focus'] as co
 let activeAtMs = Date.now();
 const wakeListeners = new Set<() => void>();
 
-const isHidden = (): boolean => globalThis.document?.hidden ?? false;
+export const isHidden = (): boolean => globalThis.document?.hidden ?? false;
 
 /**
  * Whether the window is idle. A hidden window is always idle. A visible window that shows the Heartbeats page is never

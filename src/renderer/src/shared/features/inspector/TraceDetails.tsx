@@ -11,7 +11,7 @@ import { copyText } from '../../actions.ts';
 import { getClient } from '../../bridge.ts';
 import { t } from '../../messages/i18n.ts';
 import { NodeChip } from '../../parts/NodeChip.tsx';
-import { usePolled } from '../../parts/use-polled.ts';
+import { useFetched } from '../../parts/use-fetched.ts';
 import { fireAndForget } from '../../event-handlers.ts';
 import { showEventsAt } from '../../stores/navigation-store.ts';
 import { highlightHops } from '../../stores/highlight-store.ts';
@@ -27,10 +27,9 @@ const SETTLED_MS = 3_000;
 
 function useTrace(trace: string): TracePart[] | undefined {
   const fetchTrace = useCallback(() => getClient().call('traces.read', { trace }), [trace]);
-  return usePolled(
-    fetchTrace,
-    (parts) => parts.length === 0 || parts.some(({ atMs }) => Date.now() - atMs < SETTLED_MS),
-  );
+  const isSettled = (parts: TracePart[]): boolean =>
+    parts.length > 0 && parts.every(({ atMs }) => Date.now() - atMs >= SETTLED_MS);
+  return useFetched(fetchTrace, { pollMs: (parts) => (isSettled(parts) ? null : 1_000) }).value;
 }
 
 /** Inspector view of a stored trace. */

@@ -8,7 +8,7 @@ import { getClient } from '../../bridge.ts';
 import { t } from '../../messages/i18n.ts';
 import { QuantileButtons } from '../../parts/QuantileButtons.tsx';
 import { SendRequest } from '../../parts/SendRequest.tsx';
-import { usePolled } from '../../parts/use-polled.ts';
+import { useFetched } from '../../parts/use-fetched.ts';
 import { fireAndForget, onFormSubmit } from '../../event-handlers.ts';
 import { useSystemStartMs, useCluster } from '../../stores/cluster-store.ts';
 import { EmptyState, Page, Section } from '../../ui/layout.tsx';
@@ -64,11 +64,7 @@ function useLatencyData({
     const shownFromMs = axisStart(endMs, span.ms, history.points[0]?.atMs ?? null, AXIS_STEPS_MIN * history.stepMs);
     return { history, traces, fromMs: shownFromMs, toMs: endMs, sinceMs };
   }, [span, sinceMs, quantiles, by, selectedGroup, failedOnly]);
-  const latest = usePolled(fetchData, () => true, { everyMs: span.everyMs });
-  // Keep the previous result while the new one loads.
-  const [last, setLast] = useState<LatencyData | undefined>(undefined);
-  if (latest !== undefined && latest !== last) setLast(latest);
-  return latest ?? last;
+  return useFetched(fetchData, { pollMs: () => span.everyMs, keepsPrevious: true }).value;
 }
 
 /**

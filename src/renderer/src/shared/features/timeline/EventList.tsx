@@ -16,7 +16,7 @@ import { useCluster, useEvents } from '../../stores/cluster-store.ts';
 import { selectNodes, selectRequest } from '../../stores/selection-store.ts';
 import { TextBox } from '../../ui/fields.tsx';
 import { formatTimestamp } from '../../ui/format-clock.ts';
-import { usePolled } from '../../parts/use-polled.ts';
+import { useFetched } from '../../parts/use-fetched.ts';
 import { RowButton, showTruncatedText } from '../../ui/Table.tsx';
 import table from '../../ui/table.module.css';
 import type { EventText } from '../../parts/describe-event.ts';
@@ -119,7 +119,7 @@ function Around({ atMs, filter }: { atMs: number; filter: string }) {
     const span = { fromMs: Math.floor(atMs - AROUND_MS), toMs: Math.ceil(atMs + AROUND_MS) };
     return getClient().call('journal.between', { ...span, limit: 1_000 });
   }, [atMs]);
-  const events = usePolled(read, () => false);
+  const events = useFetched(read).value;
   const lines = useLines(events ?? NO_EVENTS, filter, 1_000);
   return (
     <Lines key={filter} lines={lines} atMs={atMs} startsExpanded={filter !== ''}>

@@ -2,6 +2,7 @@
 import { ActionIcon, Checkbox } from '@mantine/core';
 import { IconMaximize, IconMinus, IconPlus } from 'virtual:icons';
 import { t } from '../../messages/i18n.ts';
+import { REPEATABLE } from '../../second-click.ts';
 import { hiddenLinks } from './links.ts';
 import styles from './topology.module.css';
 import type { Topology } from './use-topology.ts';
@@ -35,10 +36,10 @@ export function GraphTools({
           onChange={(event) => onShowAllLinks(event.currentTarget.checked)}
         />
       )}
-      <ActionIcon aria-label={t('action.zoom-out')} onClick={() => view.zoomBy(0.8)}>
+      <ActionIcon {...REPEATABLE} aria-label={t('action.zoom-out')} onClick={() => view.zoomBy(0.8)}>
         <IconMinus size={16} />
       </ActionIcon>
-      <ActionIcon aria-label={t('action.zoom-in')} onClick={() => view.zoomBy(1.25)}>
+      <ActionIcon {...REPEATABLE} aria-label={t('action.zoom-in')} onClick={() => view.zoomBy(1.25)}>
         <IconPlus size={16} />
       </ActionIcon>
       <ActionIcon aria-label={t('action.fit')} onClick={view.fit}>

@@ -1,14 +1,14 @@
 /** The number of workers and datanodes with their Spawn buttons, and the state of re-replication. */
 import { ActionIcon, Button, NativeSelect, NumberInput } from '@mantine/core';
 import { IconFocus2 } from 'virtual:icons';
-import { memo, useCallback, useState } from 'react';
+import { memo, useState } from 'react';
 import type { SpawnableRole } from '#protocol/roles.ts';
 import { HOME_HOST } from '#core/shared/state/node-names.ts';
 import { selectRole, spawnNodes } from '../../actions.ts';
 import { getClient } from '../../bridge.ts';
 import { t } from '../../messages/i18n.ts';
 import { hostName, isNodeUp } from '../../parts/display-state.ts';
-import { usePolled } from '../../parts/use-polled.ts';
+import { useFetched } from '../../parts/use-fetched.ts';
 import { useCluster } from '../../stores/cluster-store.ts';
 import styles from './lanes.module.css';
 import { RepairLink, useRepairStatus } from './RepairLink.tsx';
@@ -34,14 +34,15 @@ export const LaneControls = memo(function LaneControls({ hasControls, disabled }
   );
 });
 
+const listHosts = () => getClient().call('hosts.list', undefined);
+
 /** Hosts on which nodes can be spawned; empty for a single-host cluster, and where Kubernetes chooses. */
 function useHosts(): string[] {
   const spansHosts = useCluster(
     ({ engine, nodes }) => engine?.name !== 'kubernetes' && nodes.some(({ host }) => host !== undefined),
   );
-  const read = useCallback(async () => (spansHosts ? getClient().call('hosts.list', undefined) : []), [spansHosts]);
-  const others = usePolled(read, () => false);
-  return spansHosts && others ? [HOME_HOST, ...others.map(({ name }) => name)] : [];
+  const others = useFetched(spansHosts ? listHosts : null).value;
+  return others ? [HOME_HOST, ...others.map(({ name }) => name)] : [];
 }
 
 function LaneTitle({ role, hasControls }: { role: SpawnableRole; hasControls: boolean }) {
