@@ -26,7 +26,7 @@ import { CrashReports } from './shared/desktop/crash-reports.ts';
 import { showLastCrash, watchCrashes } from './shared/desktop/crashes.ts';
 import { openGuide } from './shared/desktop/guide-window.ts';
 import { setMenu } from './shared/desktop/menu.ts';
-import { resumeKeptCluster, KEPT_AT_QUIT } from './shared/desktop/next-start.ts';
+import { firstClusterOf, KEPT_AT_QUIT } from './shared/desktop/next-start.ts';
 import { type Notice, noticeOf } from './shared/desktop/notices.ts';
 import { notify } from './shared/desktop/notifications.ts';
 import { followPreferences, type Preferences } from './shared/desktop/preferences.ts';
@@ -207,9 +207,7 @@ async function trayAndNotices(
 
 /** Returns the options for the cluster to start at launch. Resumes the cluster kept at the last quit, if any. */
 async function firstCluster(client: Client, requestedOptions: ClusterOptions): Promise<ClusterOptions> {
-  const kept = await client.call('cluster.kept', undefined);
-  const { [KEPT_AT_QUIT]: keptAtQuit } = await client.call('settings.read', undefined);
-  return sizeForMachine(client, resumeKeptCluster(requestedOptions, keptAtQuit, kept), hasSizeArguments);
+  return sizeForMachine(client, await firstClusterOf(client, requestedOptions), hasSizeArguments);
 }
 
 const showNotice = (text: Notice): void => notify({ ...text, icon }, () => showWindow(windows));

@@ -23,6 +23,7 @@ import {
   untilSignal,
   untilStopped,
 } from '../../shared/command-line/hosted-panel.ts';
+import { firstClusterOf } from '../../shared/desktop/next-start.ts';
 import { reportingKept } from './kept.ts';
 import type { RunAction, CommandPorts } from '../../shared/command-line/ports.ts';
 import { wholeNumber } from '../../shared/command-line/whole-number.ts';
@@ -40,7 +41,9 @@ export function addClusterCommands(program: Command, act: RunAction): void {
       }),
     );
   withClusterOptions(program.command('serve'))
-    .description('start a cluster and serve the window to a browser; prints the link. Data is kept on exit')
+    .description(
+      'start a cluster and serve the window to a browser; prints the link. Data is kept on exit, and resumed',
+    )
     .option('--port <n>', 'port on 127.0.0.1; 0 picks a free port', wholeNumber(0, 65_535), 0)
     .option('--open', 'open it in the browser')
     .action((options: ClusterOptions & { port: number; open?: true }, command: Command) =>
@@ -91,9 +94,11 @@ async function serve(
     ports.stdout(`${hosted.host.newLink()}\n`);
     options.report();
     if (options.open) ports.openBrowser(writeLinkFile(ports.home, hosted.host.newLink()));
+    const first = await firstClusterOf(hosted.client, cluster);
+    if (first.name !== cluster.name) ports.stderr(`resuming the kept cluster ${first.name}\n`);
     // Adapt the node counts to the machine only in interactive use (--open), because scripts rely on the default
     // counts.
-    const sizedOptions = options.open ? await sizeForMachine(hosted.client, cluster, options.isSized) : cluster;
+    const sizedOptions = options.open ? await sizeForMachine(hosted.client, first, options.isSized) : first;
     await Promise.all([tryStartCluster(ports, hosted, sizedOptions), untilSignal(hosted)]);
   };
   return hostPanel(ports, use, options.port);

@@ -167,6 +167,19 @@ describe('the command line', () => {
     expect(await volumes()).toBe(0);
   });
 
+  test('serve resumes the cluster that it kept, every time', async () => {
+    bench.fake.records.push('greeting');
+    const resumed: (string | undefined)[] = [];
+    for (let time = 0; time < 3; time += 1) {
+      const serve = command('serve');
+      await serve.printed('err', /the cluster is ready/);
+      resumed.push(/resuming the kept cluster (\S+)/.exec((await serve.stop()).err)?.[1]);
+    }
+    const [only, ...others] = await kept(await bench.open());
+    expect(others).toEqual([]);
+    expect(resumed).toEqual([undefined, only?.name, only?.name]);
+  });
+
   test('up cleans up its own cluster when interrupted, but not one of the same size that a crash left', async () => {
     bench.fake.records.push('greeting');
     const crashed = await running();

@@ -27,10 +27,11 @@ export async function retain(
   mayHoldData: () => Promise<boolean>,
 ): Promise<ClusterFile> {
   const hasConsent = file.disposable === 'always' || (file.disposable === 'on-exit' && stopReason === 'exit');
-  if (file.name !== null || hasConsent || !(await mayHoldData())) return file;
+  if (hasConsent || (file.name === null && !(await mayHoldData()))) return file;
   const taken = files.all().flatMap(({ name }) => name ?? []);
-  // `interrupted` lets the desktop app resume the cluster at its next launch.
-  return { ...file, name: generateName(Date.now(), taken), ...(stopReason !== 'stop' && { interrupted: true }) };
+  // `interrupted` lets the desktop app and `serve` resume the cluster at their next start.
+  const name = file.name ?? generateName(Date.now(), taken);
+  return { ...file, name, ...(stopReason !== 'stop' && { interrupted: true }) };
 }
 
 /**

@@ -90,7 +90,7 @@ export class KeptClusters {
     }
   }
 
-  /** Clears `interrupted` on all kept clusters, so that the desktop app no longer resumes one of them at launch. */
+  /** Clears `interrupted` on all kept clusters, so that none of them is resumed at the next start. */
   clearInterrupted(): void {
     for (const { interrupted, ...file } of this.#files()) if (interrupted) this.#options.files.save(file);
   }

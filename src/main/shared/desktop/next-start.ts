@@ -1,6 +1,6 @@
-/** Decides whether to resume the cluster whose data was kept when the desktop app last quit. */
+/** Decides whether to resume the cluster whose data was kept when the desktop app or `serve` last ended. */
 import { DEFAULT_NODES } from '#core/shared/doctor/preflight.ts';
-import type { ClusterOptions, KeptCluster } from '#contract/contract.ts';
+import type { Client, ClusterOptions, KeptCluster } from '#contract/contract.ts';
 
 /** Key of the setting that names the cluster kept at the last quit. The setting is null if no cluster was kept. */
 export const KEPT_AT_QUIT = 'desktop.kept-at-quit';
@@ -23,4 +23,11 @@ export function resumeKeptCluster(
   if (resumable === undefined || !hasDefaultOptions || requested.name !== null) return requested;
   if (requested.engine !== 'auto' && requested.engine !== resumable.engine) return requested;
   return { ...requested, name: resumable.name, workers: resumable.workers, datanodes: resumable.datanodes };
+}
+
+/** `resumeKeptCluster` for the clusters that this panel keeps. */
+export async function firstClusterOf(client: Client, requested: ClusterOptions): Promise<ClusterOptions> {
+  const kept = await client.call('cluster.kept', undefined);
+  const { [KEPT_AT_QUIT]: keptAtQuit } = await client.call('settings.read', undefined);
+  return resumeKeptCluster(requested, keptAtQuit, kept);
 }
