@@ -135,6 +135,23 @@ test('a suspicion belongs to a fault only during it or shortly after', () => {
   ).toEqual([['fault-asked', 'fault-ended', 'member-suspect', 'member-trusted', 'faults-proved'], ['member-suspect']]);
 });
 
+test('a kill just after a healed partition is an incident of its own', () => {
+  const spec: FaultSpec = { kind: 'partition', sideA: ['datanode-4'], sideB: ['datanode-1'], oneWay: false, forMs: 1 };
+  expect(
+    told(
+      { type: 'fault-asked', fault: 'f', spec, by: 'user', endsAtMs: 1_000 },
+      { type: 'fault-ended', fault: 'f', reason: 'healed' },
+      1_000,
+      killed('datanode-1'),
+      exited('datanode-1'),
+      dead('datanode-1'),
+    ),
+  ).toEqual([
+    ['fault-asked', 'fault-ended'],
+    ['node-kill-asked', 'node-exited', 'member-dead'],
+  ]);
+});
+
 test('nodes that the autoscaler starts belong to its decision', () => {
   const decided = { type: 'scaling-decided', decision: {} } as MonitorEvent;
   expect(told(decided, 500, wanted('worker-4', 'autoscaler'), ready('worker-4'))).toEqual([

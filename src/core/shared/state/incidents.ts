@@ -3,6 +3,7 @@
  * incident of about 200 events.
  */
 import type { MonitorEvent, StoreReason } from '#protocol/stream.ts';
+import type { FaultSpec } from '../faults/fault.ts';
 import { nodesOf } from '../faults/fault-kinds.ts';
 import type { ReplicationEvent } from './replicated-store.ts';
 import type { JournalBody, JournalEvent } from './journal.ts';
@@ -16,6 +17,7 @@ export type Incident = { readonly events: JournalEvent[] };
  *
  * Most keys name their subject, such as `node worker-1`. The others are:
  * - `faulty <node>`: a fault on the node
+ * - `ordered <node>`: a fault in progress that kills, stops or restarts the node
  * - `lost <node>`: the loss of the node's replicas
  * - `asked …`: a bulk request
  * - `healed`: the last fault that ended
@@ -116,8 +118,11 @@ class IncidentGrouper {
   #keysOf(body: JournalBody): CorrelationKeys {
     if (body.type === 'monitor-event') return this.#keysOfMonitorEvent(body.event);
     switch (body.type) {
-      case 'fault-asked':
-        return { joins: [], leaves: [`fault ${body.fault}`, ...nodesOf(body.spec).map((node) => `faulty ${node}`)] };
+      case 'fault-asked': {
+        const relations = ENDS_NODES.has(body.spec.kind) ? ['faulty', 'ordered'] : ['faulty'];
+        const nodeKeys = nodesOf(body.spec).flatMap((node) => relations.map((relation) => `${relation} ${node}`));
+        return { joins: [], leaves: [`fault ${body.fault}`, ...nodeKeys] };
+      }
       case 'fault-measured':
         return { joins: [`fault ${body.fault}`] };
       case 'fault-ended':
@@ -174,11 +179,12 @@ class IncidentGrouper {
 
   #keysOfNodeEvent(body: Extract<JournalBody, { node: string }>): CorrelationKeys {
     const { node } = body;
-    // An event with `by` is a request, such as a kill.
+    // An event with `by` is a request, such as a kill. The supervisor reacts to faults; other actors are a cause.
     if ('by' in body) {
       const requestType = 'held' in body ? `${body.type} ${body.held}` : body.type;
       const bulkKey = `asked ${requestType} ${body.by}`;
-      const joins = [`faulty ${node}`, ...(body.by === 'autoscaler' ? ['scaling'] : []), bulkKey];
+      const fault = body.by === 'supervisor' ? `faulty ${node}` : `ordered ${node}`;
+      const joins = [fault, ...(body.by === 'autoscaler' ? ['scaling'] : []), bulkKey];
       return { joins, leaves: [bulkKey, `node ${node}`] };
     }
     if (body.type === 'node-paused') return { joins: [`faulty ${node}`, `node ${node}`], leaves: [`node ${node}`] };
@@ -250,8 +256,11 @@ class IncidentGrouper {
   #endFault(fault: string): void {
     const incident = this.#byKey.get(`fault ${fault}`)?.incident;
     const endedAtMs = incident?.events.at(-1)?.atMs ?? 0;
-    for (const [key, entry] of this.#byKey)
-      if (key.startsWith('faulty ') && entry.incident === incident) entry.untilMs = endedAtMs + DETECTION_GRACE_MS;
+    for (const [key, entry] of this.#byKey) {
+      if (entry.incident !== incident) continue;
+      if (key.startsWith('faulty ')) entry.untilMs = endedAtMs + DETECTION_GRACE_MS;
+      if (key.startsWith('ordered ')) this.#byKey.delete(key);
+    }
   }
 }
 
@@ -268,6 +277,7 @@ const FAILURES: ReadonlySet<AnyType> = new Set([
   'service-unhealthy',
   'service-lookups',
 ] as const);
+const ENDS_NODES: ReadonlySet<FaultSpec['kind']> = new Set(['kill', 'stop', 'restart'] as const);
 const EXIT_REQUESTS: ReadonlySet<AnyType> = new Set([
   'node-kill-asked',
   'node-stop-asked',

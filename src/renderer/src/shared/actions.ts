@@ -133,16 +133,16 @@ export async function closeProject(then: 'leave' | 'down' | 'as-before'): Promis
   notify({ color: 'teal', title, message: [t('projects.closed-text'), ...stays].join(' ') });
 }
 
-/** Starts `count` new nodes. In a multi-host cluster, `host` chooses the host that runs them. */
-export async function spawnNodes(role: SpawnableRole, count: number, host?: string): Promise<void> {
-  await callPanel('nodes.spawn', { role, count, host });
+/** Starts `count` new nodes, and resolves with their names. In a multi-host cluster, `host` chooses their host. */
+export async function spawnNodes(role: SpawnableRole, count: number, host?: string): Promise<string[]> {
+  return (await callPanel('nodes.spawn', { role, count, host }))?.nodes ?? [];
 }
 
 /**
  * Starts two minutes of demo load. The load keeps the workers partly busy, so that any worker the user kills has
- * requests in flight.
+ * requests in flight. Resolves with the ID of the run.
  */
-export async function startDemoLoad(): Promise<void> {
+export async function startDemoLoad(): Promise<string | undefined> {
   const { nodes } = clusterStore.getState().snapshot;
   const workers = nodes.filter(({ role, state }) => role === 'worker' && state === 'ready').length;
   const serviceMs = Math.min(80, 20 * Math.max(1, workers));
@@ -159,7 +159,7 @@ export async function startDemoLoad(): Promise<void> {
       { metric: 'errors', limitShare: 0.01 },
     ],
   });
-  await callPanel('load.start', { plan, name: t('tour.load-name'), allowRemote: null });
+  return (await callPanel('load.start', { plan, name: t('tour.load-name'), allowRemote: null }))?.run;
 }
 
 /** Awaits a call on several nodes and shows the per-node failures. */

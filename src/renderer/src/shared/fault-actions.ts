@@ -20,14 +20,16 @@ const RESPAWN_NOTICE_MS = 10_000;
 /** Whether the guided tour is open. The tour shows the results of its steps, so notifications are skipped. */
 const isTourShown = (): boolean => tourStore.getState().step !== null;
 
-/** Starts a fault, and shows its measured effect. */
-export async function injectFault(spec: FaultSpec): Promise<void> {
+/** Starts a fault, and shows its measured effect. Resolves with its ID. */
+export async function injectFault(spec: FaultSpec): Promise<string | undefined> {
   const injected = await callPanel('faults.inject', spec);
   const during = injected?.measured.find(({ phase }) => phase === 'during');
-  if (!during || isTourShown()) return;
-  const text = describeMeasured(during);
-  const message = isVerified(during.measures) ? text : t('measure.unverified', { text });
-  notify({ color: 'yellow', title: describeFault(spec), message });
+  if (during && !isTourShown()) {
+    const text = describeMeasured(during);
+    const message = isVerified(during.measures) ? text : t('measure.unverified', { text });
+    notify({ color: 'yellow', title: describeFault(spec), message });
+  }
+  return injected?.fault;
 }
 
 /** Heals one fault, or `all`. If no fault remains, shows whether the cleanup was verified. */
@@ -47,14 +49,16 @@ export async function healFaults(fault: string): Promise<void> {
 }
 
 /** Injects a fault with the duration currently set in the inspector. */
-export const injectOn = (nodes: string[], specOf: (nodes: string[], forMs: number) => FaultSpec): Promise<void> =>
-  injectFault(specOf(nodes, forMs()));
+export const injectOn = (
+  nodes: string[],
+  specOf: (nodes: string[], forMs: number) => FaultSpec,
+): Promise<string | undefined> => injectFault(specOf(nodes, forMs()));
 
-export const slowDisks = (nodes: string[], delayMs: number): Promise<void> =>
+export const slowDisks = (nodes: string[], delayMs: number): Promise<string | undefined> =>
   injectFault({ kind: 'slow-disk', nodes, delayMs, forMs: forMs() });
 
 /** Partitions the network between two groups of nodes. If `sideB` is null, isolates `sideA` from all its peers. */
-export const partition = (sideA: string[], sideB: string[] | null, oneWay = false): Promise<void> =>
+export const partition = (sideA: string[], sideB: string[] | null, oneWay = false): Promise<string | undefined> =>
   injectFault({ kind: 'partition', sideA, sideB: sideB ?? peersOf(sideA), oneWay, forMs: forMs() });
 
 /**
@@ -68,7 +72,7 @@ export function degradeLink(
   to: string[] | 'all',
   values: LinkValues & { port?: number },
   bothWays?: boolean,
-): Promise<void> {
+): Promise<string | undefined> {
   const isProject = clusterStore.getState().snapshot.nodes.some(({ role }) => role === 'service');
   const delayOn: 'both' | 'requests' = bothWays === true ? 'both' : 'requests';
   const isProjectDelay = isProject && (values.delayMs ?? 0) > 0;

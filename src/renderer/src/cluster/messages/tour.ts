@@ -49,9 +49,9 @@ export const tour = {
     'Todas las réplicas están restauradas.',
   ],
   'tour.over-why': [
-    'Finish restores the cluster. Then break anything you like: right-click a node or an edge.',
-    '« Terminer » rétablit le cluster. Cassez ensuite ce que vous voulez : clic droit sur un nœud ou un lien.',
-    '«Terminar» restaura el clúster. Luego rompa lo que quiera: clic derecho en un nodo o un enlace.',
+    'Finish undoes what Run step did. Then break anything you like: right-click a node or an edge.',
+    '« Terminer » annule ce qu’a fait « Exécuter ». Cassez ensuite ce que vous voulez : clic droit sur un nœud ou un lien.',
+    '«Terminar» deshace lo que hizo «Ejecutar». Luego rompa lo que quiera: clic derecho en un nodo o un enlace.',
   ],
   'tour.finish': ['Finish', 'Terminer', 'Terminar'],
   'tour.repair': [

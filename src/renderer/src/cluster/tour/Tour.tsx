@@ -13,7 +13,7 @@ import { openPage } from '../../shared/stores/navigation-store.ts';
 import { clearSelection } from '../../shared/stores/selection-store.ts';
 import { savedStep, showStep, tourStore, useTour } from '../../shared/stores/tour-store.ts';
 import { showWhatHappened } from '../../shared/features/sequence/what-happened.ts';
-import { notePerformed, restoreCluster } from './restore.ts';
+import { restoreCluster } from './restore.ts';
 import { SAMPLE_RECORDS, STEP_ACTIONS, targetOf } from './step-actions.ts';
 import {
   datanodesToAdd,
@@ -45,7 +45,6 @@ function useProgress(step: TourStep | undefined, after: number): void {
     if (step === undefined) return;
     const effect = effectOf(step, { events: events.filter(({ seq }) => seq > after), responses, missing });
     if (effect === null) return;
-    notePerformed(step, after);
     showStep(stepAfter(step) ?? 'over', effect.seq);
   }, [step, after, events, responses, missing]);
 }
@@ -131,7 +130,6 @@ function useStepAction(step: TourStep, node: string | undefined): [boolean, () =
   const start = (): void => {
     const controller = new AbortController();
     setAttempt(controller);
-    notePerformed(step, tourStore.getState().after);
     fireAndForget(STEP_ACTIONS[step](node, controller.signal));
   };
   return [attempt !== null, start];

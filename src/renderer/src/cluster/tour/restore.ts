@@ -1,33 +1,26 @@
-/** Remembers what the tour's steps changed, and undoes it when the tour is closed. */
-import type { JournalBody } from '#core/shared/state/journal.ts';
+/** Remembers what "Run step" changed, and undoes it when the tour is closed. What the user did by hand stays. */
 import { callPanel, removeNodes, respawnNodes } from '../../shared/actions.ts';
 import { clusterStore } from '../../shared/stores/cluster-store.ts';
-import { changeOf, restorationOf, type TourStep } from './tour-steps.ts';
+import { restorationOf, type Change } from './tour-steps.ts';
 
-/** The steps that were run or completed. `after` is the journal position at which the step began. */
-let performed: { step: TourStep; after: number; run: string | null; change: JournalBody | undefined }[] = [];
+let performed: { run: string | null; change: Promise<Change | undefined> }[] = [];
 
-/** Looks up the changes early, because the window keeps only recent events. */
-function findChanges(): void {
-  const { events } = clusterStore.getState();
-  for (const one of performed)
-    one.change ??= changeOf(
-      one.step,
-      events.filter(({ seq }) => seq > one.after),
-    );
-}
-
-export function notePerformed(step: TourStep, after: number): void {
-  performed.push({ step, after, run: clusterStore.getState().snapshot.run, change: undefined });
-  findChanges();
+/** Notes a change that is being made. `id` resolves with its subject, or with undefined if it failed. */
+export async function noteChange(kind: Change['kind'], id: Promise<string | undefined>): Promise<void> {
+  const change = id.then((made) => (made === undefined ? undefined : { kind, id: made }));
+  performed.push({ run: clusterStore.getState().snapshot.run, change });
+  await change;
 }
 
 export async function restoreCluster(): Promise<void> {
-  findChanges();
-  const { snapshot, events } = clusterStore.getState();
-  const changes = performed.flatMap(({ run, change }) => (run === snapshot.run && change) || []);
+  const ofThisRun = performed.filter(({ run }) => run === clusterStore.getState().snapshot.run);
   performed = [];
-  const { stopsLoad, heal, remove, respawn } = restorationOf(changes, snapshot, events);
+  const changes = (await Promise.all(ofThisRun.map(({ change }) => change))).filter((change) => change !== undefined);
+  if (changes.length === 0) return;
+  // The window's snapshot may not show the last change yet.
+  const snapshot = await callPanel('cluster.picture', undefined);
+  if (snapshot === undefined) return;
+  const { stopsLoad, heal, remove, respawn } = restorationOf(changes, snapshot, clusterStore.getState().events);
   await Promise.all([
     stopsLoad && callPanel('load.stop', undefined),
     ...heal.map((fault) => callPanel('faults.heal', { fault })),

@@ -6,19 +6,22 @@ import { clusterStore, readyNodes } from '../../shared/stores/cluster-store.ts';
 import { openPage, showTab } from '../../shared/stores/navigation-store.ts';
 import { rateOf } from '../../shared/stores/samples-store.ts';
 import { selectNodes } from '../../shared/stores/selection-store.ts';
+import { noteChange } from './restore.ts';
 import { datanodesToAdd, isReadyForRepair, type TourStep } from './tour-steps.ts';
 
 /** Number of sample records for the repair step, enough to put some in every shard. */
 export const SAMPLE_RECORDS = 500;
+
+const spawnWorker = async (): Promise<string | undefined> => (await spawnNodes('worker', 1))[0];
 
 /**
  * The action that performs each tour step. `node` is the step's target. `signal` aborts when the step is over or has
  * timed out.
  */
 export const STEP_ACTIONS: Record<TourStep, (node: string | undefined, signal: AbortSignal) => Promise<unknown>> = {
-  spawn: () => spawnNodes('worker', 1),
-  load: startDemoLoad,
-  kill: (node) => killNodes(node === undefined ? [] : [node]),
+  spawn: () => noteChange('spawn', spawnWorker()),
+  load: () => noteChange('load', startDemoLoad()),
+  kill,
   partition: isolate,
   heal: () => healFaults('all'),
   repair: (node, signal) => withErrorNotice(() => killDatanode(node, signal)),
@@ -33,6 +36,12 @@ export function targetOf(step: TourStep | undefined): string | undefined {
   return step === 'repair' ? readyNodes('datanode')[0] : undefined;
 }
 
+async function kill(node: string | undefined): Promise<void> {
+  if (node === undefined) return;
+  const killed = killNodes([node]).then(() => node);
+  await noteChange('kill', killed);
+}
+
 /**
  * Cuts a node off from the network and opens its overview, which shows the failure detector's suspicion level rising.
  */
@@ -41,7 +50,7 @@ async function isolate(node: string | undefined): Promise<void> {
   openPage('topology');
   selectNodes([node]);
   showTab('overview');
-  await partition([node], null);
+  await noteChange('fault', partition([node], null));
 }
 
 /**
@@ -57,7 +66,7 @@ async function killDatanode(node: string | undefined, signal: AbortSignal): Prom
   await untilReadyForRepair(node, signal);
   if (signal.aborted) return;
   // The stream yields once the records are stored, and then stays open until `signal` aborts.
-  for await (const _ of getClient().stream('demo.records', { count: SAMPLE_RECORDS }, signal)) await killNodes([node]);
+  for await (const _ of getClient().stream('demo.records', { count: SAMPLE_RECORDS }, signal)) await kill(node);
 }
 
 /** Resolves when the cluster could re-replicate every shard after losing `node`, or when `signal` aborts. */

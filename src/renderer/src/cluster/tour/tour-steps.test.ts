@@ -4,13 +4,13 @@ import type { FaultSpec } from '#core/shared/faults/fault.ts';
 import { EMPTY_SNAPSHOT, type ClusterSnapshot } from '#core/shared/state/cluster-snapshot.ts';
 import type { JournalBody, JournalEvent } from '#core/shared/state/journal.ts';
 import {
-  changeOf,
   effectOf,
   isReadyForRepair,
   restorationOf,
   resumeAt,
   stepAfter,
   TOUR_STEPS,
+  type Change,
   type TourStep,
 } from './tour-steps.ts';
 
@@ -91,15 +91,7 @@ test('after a restart the tour continues where it was left, if that step is stil
   ]);
 });
 
-const killAsked = (node: string): JournalBody => ({ type: 'node-kill-asked', node, by: 'user' });
-const wanted = (node: string): JournalBody => ({ type: 'node-wanted', node, role: 'worker', by: 'user' });
 const loadRun = (run: string): JournalBody => ({ type: 'load-started', run, name: '', by: 'user' });
-
-test('a step changes one thing, whatever else the user does meanwhile', () => {
-  const since = events(killAsked('worker-1'), wanted('worker-4'), wanted('worker-5'));
-  expect(changeOf('spawn', since)).toEqual(wanted('worker-4'));
-  expect(changeOf('load', since)).toBeUndefined();
-});
 
 test('closing the tour undoes its own changes that are still in effect, and no others', () => {
   const states = { 'worker-1': 'dead', 'worker-2': 'ready', 'worker-4': 'dead', 'datanode-1': 'dead' };
@@ -107,13 +99,17 @@ test('closing the tour undoes its own changes that are still in effect, and no o
     nodes: Object.entries(states).map(([node, state]) => ({ node, state })),
     faults: [{ fault: 'f' }, { fault: 'own' }],
   } as ClusterSnapshot;
-  const kills = ['worker-2', 'worker-4', 'datanode-1'].map(killAsked);
-  const changes = [wanted('worker-4'), loadRun('tour'), asked(cut), ...kills];
-  expect(restorationOf(changes, snapshot, events(...changes))).toEqual({
+  const changes: Change[] = [
+    { kind: 'spawn', id: 'worker-4' },
+    { kind: 'load', id: 'tour' },
+    { kind: 'fault', id: 'f' },
+    ...['worker-2', 'worker-4', 'datanode-1'].map((id) => ({ kind: 'kill' as const, id })),
+  ];
+  expect(restorationOf(changes, snapshot, events(loadRun('tour')))).toEqual({
     stopsLoad: true,
     heal: ['f'],
     remove: ['worker-4'],
     respawn: ['datanode-1'],
   });
-  expect(restorationOf(changes, snapshot, events(...changes, loadRun('own'))).stopsLoad).toBe(false);
+  expect(restorationOf(changes, snapshot, events(loadRun('tour'), loadRun('own'))).stopsLoad).toBe(false);
 });

@@ -54,19 +54,8 @@ const killedIn = (events: readonly JournalEvent[]): string[] =>
 export const effectOf = (step: TourStep, observed: TourObservation): JournalEvent | null =>
   EFFECTS[step](observed) ?? null;
 
-/** The event with which each step changes the cluster. Whatever else the user does meanwhile is theirs to keep. */
-const CHANGES: Record<TourStep, (body: JournalBody) => boolean> = {
-  spawn: (body) => body.type === 'node-wanted' && body.role === 'worker' && body.by === 'user',
-  load: (body) => body.type === 'load-started',
-  kill: (body) => body.type === 'node-kill-asked',
-  partition: (body) => body.type === 'fault-asked' && body.spec.kind === 'partition',
-  heal: () => false,
-  repair: (body) => body.type === 'node-kill-asked',
-};
-
-/** @param events those since the step began */
-export const changeOf = (step: TourStep, events: readonly JournalEvent[]): JournalBody | undefined =>
-  events.map(({ body }) => body).find(CHANGES[step]);
+/** One thing that "Run step" did: the node that it spawned or killed, or the ID of its load test or fault. */
+export type Change = { kind: 'spawn' | 'kill' | 'load' | 'fault'; id: string };
 
 export type Restoration = { stopsLoad: boolean; heal: string[]; remove: string[]; respawn: string[] };
 
@@ -75,22 +64,17 @@ export type Restoration = { stopsLoad: boolean; heal: string[]; remove: string[]
  * because they now hold replicas.
  */
 export function restorationOf(
-  changes: readonly JournalBody[],
+  changes: readonly Change[],
   { nodes, faults }: Pick<ClusterSnapshot, 'nodes' | 'faults'>,
   events: readonly JournalEvent[],
 ): Restoration {
-  const changedBy = (type: 'node-wanted' | 'node-kill-asked', node: string): boolean =>
-    changes.some((body) => body.type === type && body.node === node);
+  const did = (kind: Change['kind'], id: string): boolean => changes.some((one) => one.kind === kind && one.id === id);
   const lastLoad = events.findLast(({ body }) => body.type === 'load-started' || body.type === 'load-finished')?.body;
-  const remove = nodes.filter(({ node }) => changedBy('node-wanted', node)).map(({ node }) => node);
-  const killed = nodes.filter(({ node, state }) => state === 'dead' && changedBy('node-kill-asked', node));
+  const remove = nodes.map(({ node }) => node).filter((node) => did('spawn', node));
+  const killed = nodes.filter(({ node, state }) => state === 'dead' && did('kill', node));
   return {
-    stopsLoad: changes.some(
-      (body) => body.type === 'load-started' && lastLoad?.type === body.type && lastLoad.run === body.run,
-    ),
-    heal: faults
-      .map(({ fault }) => fault)
-      .filter((id) => changes.some((body) => body.type === 'fault-asked' && body.fault === id)),
+    stopsLoad: lastLoad?.type === 'load-started' && did('load', lastLoad.run),
+    heal: faults.map(({ fault }) => fault).filter((fault) => did('fault', fault)),
     remove,
     respawn: killed.map(({ node }) => node).filter((node) => !remove.includes(node)),
   };
