@@ -45,6 +45,8 @@ export type ScenarioStart = z.output<typeof scenarioStart>;
  */
 export type ScenarioState = {
   file: string;
+  /** The text that was run. The file may have changed since. */
+  text: string;
   phase: 'opening' | 'running' | 'over';
   startedAtMs: number;
   moments: readonly LiveScenarioEntry[];

@@ -45,6 +45,8 @@ export class ScenarioService {
       },
       'scenarios.remove': async ({ id }) => {
         removeScenario(await this.#home(), id);
+        // The next scenario of this name must not inherit the result.
+        if (this.#state.value?.file === id && this.#running === null) this.#state.set(null);
         return null;
       },
       'scenarios.start': (start) => this.#start(start),
@@ -93,7 +95,7 @@ export class ScenarioService {
     if (this.#running !== null) throw new OrreryError('run-in-progress', { what: 'Another scenario' });
     const stop = new AbortController();
     const startedAtMs = Date.now();
-    this.#state.set({ file, phase: 'opening', startedAtMs, moments: [], result: null, failure: null });
+    this.#state.set({ file, text, phase: 'opening', startedAtMs, moments: [], result: null, failure: null });
     const done = this.#run(scenario, start, stop.signal).finally(() => {
       this.#running = null;
     });

@@ -14,11 +14,6 @@ export const scenarios = {
   ],
   'scenario.list': ['Built-in scenarios', 'Scénarios intégrés', 'Escenarios incluidos'],
   'scenario.open-file': ['Open a file…', 'Ouvrir un fichier…', 'Abrir un archivo…'],
-  'scenario.encoding': [
-    'The file is not in UTF-8. If “{sample}” is wrong, save it as UTF-8 and open it again.',
-    'Le fichier n’est pas en UTF-8. Si « {sample} » est faux, enregistrez-le en UTF-8 et rouvrez-le.',
-    'El archivo no está en UTF-8. Si «{sample}» está mal, guárdelo como UTF-8 y ábralo de nuevo.',
-  ],
   'scenario.own': ['Yours', 'Les vôtres', 'Los suyos'],
   'scenario.ready': ['Built-in', 'Intégrés', 'Incluidos'],
   'scenario.length': ['Estimated duration', 'Durée estimée', 'Duración estimada'],

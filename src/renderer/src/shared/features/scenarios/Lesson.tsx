@@ -16,6 +16,7 @@ import { t } from '../../messages/i18n.ts';
 import { fireAndForget } from '../../event-handlers.ts';
 import '../../print-html.css';
 import { saveFile } from '../../save-file.ts';
+import { REPEATABLE } from '../../second-click.ts';
 import { useSettings } from '../../stores/settings-store.ts';
 import { TextBox } from '../../ui/fields.tsx';
 import { Dialog, Section } from '../../ui/layout.tsx';
@@ -304,7 +305,7 @@ function Votes({ id, lesson }: { id: string; lesson: Lesson }) {
   return (
     <section className="stack">
       <p>{question}</p>
-      <ol className={`stack choices ${styles['votes']}`} aria-label={t('scenario.vote')}>
+      <ol className={`stack choices ${styles['votes']}`} {...REPEATABLE} aria-label={t('scenario.vote')}>
         {choices.map((choice, index) => {
           const count = votes[index] ?? 0;
           const isRight = index + 1 === lesson.answer;

@@ -1,13 +1,13 @@
 /** Scenarios page: the list is on the left, and the selected lesson or the editor is on the right. */
 import { Button, Group, Text } from '@mantine/core';
+import { ensureString } from 'ensure-string';
 import { useEffect, useState } from 'react';
 import { CLUSTER_NAME } from '#contract/names.ts';
 import { lessonTextIn } from '#core/shared/scenario/lesson-result.ts';
 import type { Reach } from '#core/shared/scenario/reach.ts';
-import { SCENARIO_BYTES_MAX, scenarioText } from '#core/shared/scenario/read-scenario.ts';
+import { SCENARIO_BYTES_MAX } from '#core/shared/scenario/read-scenario.ts';
 import { lengthMs } from '#core/shared/scenario/schedule.ts';
 import { formatElapsed } from '#core/shared/format.ts';
-import { notify } from '../../actions.ts';
 import { pathOf } from '../../bridge.ts';
 import { t } from '../../messages/i18n.ts';
 import { OpenFile } from '../../parts/buttons.tsx';
@@ -35,6 +35,7 @@ import {
   shownScenario,
   tooLargeScenario,
   useScenarios,
+  useStateOf,
   type ShownScenario,
 } from './scenarios-store.ts';
 
@@ -45,7 +46,7 @@ export function ScenariosPage() {
   }, [isLive]);
   const chosen = useScenarios(({ listed, chosen: id }) => listed.find((entry) => entry.id === id) ?? null);
   const isEditing = useScenarios((scenarios) => scenarios.isEditing);
-  const state = useScenarios((scenarios) => scenarios.state);
+  const state = useStateOf(chosen?.id ?? null);
   if (!isLive)
     return (
       <Page title={t('page.scenarios')} text={t('scenario.text')}>
@@ -63,7 +64,7 @@ export function ScenariosPage() {
             ) : (
               <Lesson key={chosen.id} shown={chosen} />
             ))}
-          {chosen !== null && !isEditing && state !== null && state.file === chosen.id && <ScenarioRun state={state} />}
+          {!isEditing && state !== null && <ScenarioRun state={state} />}
         </div>
       </div>
       <Presentation />
@@ -105,8 +106,7 @@ function FileActions() {
 
 async function openFile(file: File): Promise<void> {
   if (file.size > SCENARIO_BYTES_MAX) return show(tooLargeScenario(file.name));
-  const { text, doubt: excerpt } = scenarioText(new Uint8Array(await file.arrayBuffer()));
-  if (excerpt !== null) notify({ title: file.name, message: t('scenario.encoding', { sample: excerpt }) });
+  const text = ensureString(await file.arrayBuffer());
   show(shownScenario({ id: file.name, text, origin: 'file', path: pathOf(file) || null }));
 }
 

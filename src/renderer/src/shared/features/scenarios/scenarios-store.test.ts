@@ -1,21 +1,48 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import type { Client } from '#contract/contract.ts';
 import { replaceClient } from '../../bridge.ts';
-import { duplicate, scenariosStore, shownScenario } from './scenarios-store.ts';
+import { undoLastDeletion } from '../../undo.ts';
+import { change, duplicate, predict, remove, scenariosStore, shownScenario } from './scenarios-store.ts';
 
 const before = scenariosStore.getState();
 afterEach(() => scenariosStore.setState(before, true));
 
-test('a duplicate does not overwrite a scenario that another window has just saved', async () => {
-  const files = new Map([['split-2.yaml', 'what somebody wrote in the other window']]);
+function storeFiles(files: Map<string, string>): Map<string, string> {
   const call = vi.fn(async (method: string, input: { id: string; text: string }) => {
     if (method === 'scenarios.keep') files.set(input.id, input.text);
+    if (method === 'scenarios.remove') files.delete(input.id);
     return method === 'scenarios.list' ? [...files].map(([id, text]) => ({ id, text, isOwn: true })) : null;
   });
   replaceClient({ call } as unknown as Client);
+  return files;
+}
+
+const draft = shownScenario({ id: 'mine.yaml', text: 'rate: ', origin: 'own', path: null });
+
+test('a duplicate does not overwrite a scenario that another window has just saved', async () => {
+  const files = storeFiles(new Map([['split-2.yaml', 'what somebody wrote in the other window']]));
   const ready = shownScenario({ id: 'split.yaml', text: 'scenario: 1', origin: 'ready', path: null });
   scenariosStore.setState({ listed: [ready] });
   await duplicate(ready);
   expect([...files.keys()]).toEqual(['split-2.yaml', 'split-3.yaml']);
   expect(files.get('split-2.yaml')).toMatch('other window');
+});
+
+test('a deleted scenario is restored, without overwriting one that has taken its name', async () => {
+  const files = storeFiles(new Map([[draft.id, draft.text]]));
+  scenariosStore.setState({ listed: [draft] });
+  await remove(draft);
+  expect(files.size).toBe(0);
+  files.set(draft.id, 'newer');
+  await undoLastDeletion();
+  expect(Object.fromEntries(files)).toEqual({ 'mine.yaml': 'newer', 'mine-2.yaml': draft.text });
+});
+
+test('an edit keeps the editor open, and drops the prediction for the old text', async () => {
+  storeFiles(new Map());
+  scenariosStore.setState({ listed: [draft] });
+  predict(draft.id, 1);
+  await change(draft, 'rate: 1');
+  const { isEditing, predictions } = scenariosStore.getState();
+  expect({ isEditing, predictions }).toEqual({ isEditing: true, predictions: {} });
 });

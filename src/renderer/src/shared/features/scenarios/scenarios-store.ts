@@ -8,10 +8,12 @@ import { hasRun, lessonTextIn } from '#core/shared/scenario/lesson-result.ts';
 import { readScenario, scenarioTooLarge } from '#core/shared/scenario/read-scenario.ts';
 import type { ScenarioResult } from '#core/shared/scenario/scenario-result.ts';
 import type { Scenario } from '#core/shared/scenario/scenario-schema.ts';
-import { callPanel } from '../../actions.ts';
-import { fireAndForget } from '../../event-handlers.ts';
+import { callPanel, withErrorNotice } from '../../actions.ts';
+import { getClient } from '../../bridge.ts';
 import { addFeed, keepReading } from '../../stores/feeds.ts';
 import { clusterStore } from '../../stores/cluster-store.ts';
+import { keepFresh } from '../../stores/keep-fresh.ts';
+import { deleteWithUndo } from '../../undo.ts';
 
 /**
  * A scenario in the list. `origin` is `ready` if it is built in, `own` if it was written in the editor, and `file` if
@@ -105,13 +107,20 @@ export function followScenarios(): void {
       chosen: before === null && state !== null && state.phase !== 'over' ? state.file : chosen,
     }));
   addFeed((client, signal) => keepReading(client, 'scenarios.follow', () => undefined, onState, signal));
-  listLoaded = loadList();
-  fireAndForget(listLoaded);
+  listLoaded = new Promise((resolve) => {
+    const loading = keepFresh({
+      fetch: () => getClient().call('scenarios.list', undefined),
+      onValue(stored) {
+        // A later list could be older than the text in the editor.
+        loading.stop();
+        showList(stored);
+        resolve();
+      },
+    });
+  });
 }
 
-async function loadList(): Promise<void> {
-  const stored = await callPanel('scenarios.list', undefined);
-  if (!stored) return;
+function showList(stored: readonly KeptScenario[]): void {
   const fromPanel = stored.map(({ id, text, isOwn, isTooLarge, folder }: KeptScenario) =>
     isTooLarge
       ? tooLargeScenario(id)
@@ -125,8 +134,23 @@ async function loadList(): Promise<void> {
 
 export const choose = (chosen: string): void => scenariosStore.setState({ chosen, isEditing: false });
 
+/** Drops the predictions and votes for a scenario, because its question may have changed. */
+function forgetAnswers(id: string): void {
+  scenariosStore.setState(
+    ({ predictions: { [id]: _prediction, ...predictions }, votes: { [id]: _votes, ...votes } }) => ({
+      predictions,
+      votes,
+    }),
+  );
+  hideAnswer(id);
+}
+
+const hideAnswer = (id: string): void =>
+  scenariosStore.setState(({ answered }) => ({ answered: new Set([...answered].filter((other) => other !== id)) }));
+
 /** Adds a scenario, replacing any with the same ID, and selects it. */
 export function show(shown: ShownScenario, isEditing = false): void {
+  forgetAnswers(shown.id);
   scenariosStore.setState(({ listed }) => ({
     listed: [shown, ...listed.filter(({ id }) => id !== shown.id)],
     chosen: shown.id,
@@ -151,6 +175,12 @@ export function vote(id: string, choice: number, by: 1 | -1): void {
 export const setFolder = (id: string, folder: string): void =>
   scenariosStore.setState(({ folders }) => ({ folders: { ...folders, [id]: folder } }));
 
+/** The current or last run, if it is of this scenario with its present text. */
+export const useStateOf = (id: string | null): ScenarioState | null =>
+  useScenarios(({ state, listed }) =>
+    state?.file === id && listed.some((shown) => shown.id === id && shown.text === state.text) ? state : null,
+  );
+
 /**
  * Returns the outcome of a scenario's last run. `how` is `none` if no run has finished, and `not-run` if the scenario
  * could not be executed. Otherwise it is `shown` for a pass and `not-shown` for any other verdict. `isAnswered` is true
@@ -161,7 +191,7 @@ export function useRunOf(id: string): {
   result: ScenarioResult | null;
   isAnswered: boolean;
 } {
-  const state = useScenarios((scenarios) => (scenarios.state?.file === id ? scenarios.state : null));
+  const state = useStateOf(id);
   const isRevealed = useScenarios(({ answered }) => answered.has(id));
   if (state === null || state.phase !== 'over') return { how: 'none', result: null, isAnswered: false };
   const { result } = state;
@@ -204,11 +234,8 @@ async function start(shown: ShownScenario, consent: Consent): Promise<void> {
   const scenarioPath = shown.path ?? pathIn(folderOf(shown), id);
   const started = await callPanel('scenarios.start', { file: id, path: scenarioPath, text, ...consent });
   if (started === undefined) return;
-  scenariosStore.setState(({ answered }) => ({
-    chosen: id,
-    isEditing: false,
-    answered: new Set([...answered].filter((other) => other !== id)),
-  }));
+  hideAnswer(id);
+  choose(id);
 }
 
 /** Generates a scenario from the actions taken on the running system, and opens it in the editor. */
@@ -226,11 +253,11 @@ export async function saveNewScenario(stem: string, text: string): Promise<void>
   // Wait until the scenario list has loaded. It is needed to pick an unused name, and if it arrived after the save, it
   // would overwrite the new entry.
   await listLoaded;
-  await saveAs(stem, text, clusterStore.getState().snapshot.project?.folder ?? null);
+  await withErrorNotice(() => saveAs(stem, text, clusterStore.getState().snapshot.project?.folder ?? null));
 }
 
 export const duplicate = (shown: ShownScenario): Promise<void> =>
-  saveAs(shown.id.replace(/(-\d+)?\.ya?ml$/, ''), shown.text, folderOf(shown));
+  withErrorNotice(() => saveAs(shown.id.replace(/(-\d+)?\.ya?ml$/, ''), shown.text, folderOf(shown)));
 
 /**
  * Saves `text` under an unused name and opens it in the editor. `folder` is stored too, so that a relative project path
@@ -238,20 +265,32 @@ export const duplicate = (shown: ShownScenario): Promise<void> =>
  */
 async function saveAs(stem: string, text: string, folder: string | null): Promise<void> {
   const id = await freeId(stem);
-  if (id === undefined) return;
+  await getClient().call('scenarios.keep', { id, text, ...(folder !== null && { folder }) });
   show(shownScenario({ id, text, origin: 'own', path: pathIn(folder, id) }), true);
-  await callPanel('scenarios.keep', { id, text, ...(folder !== null && { folder }) });
 }
 
 /** Applies an edit, and saves it if the scenario is the user's own. */
 export async function change(shown: ShownScenario, text: string): Promise<void> {
   const next = shownScenario({ ...shown, text });
-  scenariosStore.setState(({ listed }) => ({ listed: listed.map((other) => (other.id === next.id ? next : other)) }));
+  forgetAnswers(next.id);
+  // An invalid draft opens in the editor by itself, and must stay there once it is valid.
+  scenariosStore.setState(({ listed }) => ({
+    listed: listed.map((other) => (other.id === next.id ? next : other)),
+    isEditing: true,
+  }));
   if (next.origin === 'own') await callPanel('scenarios.keep', { id: next.id, text });
 }
 
-export async function remove({ id, origin }: ShownScenario): Promise<void> {
-  if (origin === 'own' && (await callPanel('scenarios.remove', { id })) === undefined) return;
+/** Deletes one of the user's own scenarios. */
+export async function remove(shown: ShownScenario): Promise<void> {
+  const { id, text } = shown;
+  const folder = folderOf(shown);
+  const deleteFile = async () => {
+    await getClient().call('scenarios.remove', { id });
+    // If a new scenario has taken the name meanwhile, this one comes back under another.
+    return () => saveAs(id.replace(/\.ya?ml$/, ''), text, folder);
+  };
+  if (!(await deleteWithUndo({ name: id, remove: deleteFile }))) return;
   scenariosStore.setState(({ listed }) => {
     const remaining = listed.filter((other) => other.id !== id);
     return { listed: remaining, chosen: remaining[0]?.id ?? null, isEditing: false };
@@ -259,9 +298,8 @@ export async function remove({ id, origin }: ShownScenario): Promise<void> {
 }
 
 /** Finds an unused ID. Refetches the list, so as not to overwrite a scenario that another window just saved. */
-async function freeId(stem: string): Promise<string | undefined> {
-  const stored = await callPanel('scenarios.list', undefined);
-  if (stored === undefined) return undefined;
+async function freeId(stem: string): Promise<string> {
+  const stored = await getClient().call('scenarios.list', undefined);
   const taken = new Set([...stored, ...scenariosStore.getState().listed].map(({ id }) => id));
   for (let number = 1; ; number += 1) {
     const id = `${stem}${number === 1 ? '' : `-${number}`}.yaml`;
