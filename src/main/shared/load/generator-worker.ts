@@ -7,13 +7,14 @@ import type { GeneratorData, GeneratorCommand, GeneratorResult } from './generat
 
 export type GeneratorWorker = ReturnType<typeof startGeneratorWorker>;
 
-/** Starts the generator's thread. Calls `onEnded` exactly once, whether the run finishes or the thread fails. */
+/** Starts the generator's thread. Calls `onEnded` exactly once, whether the run finishes, is terminated or fails. */
 export function startGeneratorWorker(
   workerData: GeneratorData,
   { onReport, onEnded }: { onReport(report: GeneratorReport): void; onEnded(result: GeneratorResult): void },
 ) {
   const worker = new Worker(entryFile('./load/generator-thread.ts'), { workerData, name: 'load-generator' });
   let ended = false;
+  let isTerminated = false;
   const end = (result: GeneratorResult) => {
     if (!ended) onEnded(result);
     ended = true;
@@ -22,9 +23,12 @@ export function startGeneratorWorker(
     'failure' in message ? end(message) : onReport(message),
   );
   worker.on('error', (error) => end({ cpuS: null, failure: messageOf(error) }));
-  worker.on('exit', (code) => end({ cpuS: null, failure: `its thread ended (${code})` }));
+  worker.on('exit', (code) => end({ cpuS: null, failure: isTerminated ? null : `its thread ended (${code})` }));
   return {
     order: (order: GeneratorCommand) => worker.postMessage(order),
-    terminate: () => worker.terminate(),
+    terminate(): Promise<number> {
+      isTerminated = true;
+      return worker.terminate();
+    },
   };
 }

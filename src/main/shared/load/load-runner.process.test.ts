@@ -144,6 +144,18 @@ describe('runner', () => {
     expect(after.value).toMatchObject({ head: null });
   });
 
+  test('is saved as stopped, and does not pass, if Orrery quits', async () => {
+    const run = start({ durationMs: ENDLESS_MS, thresholds: [{ metric: 'errors', limitShare: 0 }] });
+    for await (const { seconds } of runner.follow(new AbortController().signal))
+      if (seconds.some(({ ok }) => ok > 0)) break;
+    await runner.close();
+    expect(await gatherRun(run, () => readRun(store, run))).toMatchObject({
+      state: 'stopped',
+      failure: null,
+      summary: { judgements: [{ verdict: 'inconclusive' }], coverage: { endedEarly: 'stopped' } },
+    });
+  });
+
   test('records its start and end in the journal, and marks the events in between', async () => {
     start({ durationMs: ENDLESS_MS });
     let killed = false;

@@ -242,8 +242,9 @@ export class LoadRunner {
     }
   }
 
-  /** Ends the current run immediately. Resolves when all pending saves have finished. */
+  /** Stops the current run without waiting for its requests. Resolves when all pending saves have finished. */
   async close(): Promise<void> {
+    if (this.#current !== null && !isOver(this.#current.head.state)) this.stop();
     this.#current?.forget();
     await this.#current?.worker.terminate();
     await this.#saving;
