@@ -1,9 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import { bucketOf } from '#algorithms/histogram.ts';
 import { createRandom, type SeededRandom } from '#algorithms/seeded-random.ts';
-import { compareRuns, compareUnits, mannWhitney } from './compare-runs.ts';
+import { compareRuns, compareUnits } from './compare-runs.ts';
 import { type Population, populationOf } from './latency-counts.ts';
 import { summarise } from './load-summary.ts';
+import { mannWhitney } from './mann-whitney.ts';
+import { studentTails } from './slow-period.ts';
 import { runVirtually } from './virtual-run.testing.ts';
 
 /** A run of lognormal latencies around `medianMs`, whose median itself varies from run to run. */
@@ -16,7 +18,13 @@ function run(random: SeededRandom, medianMs: number, failed = 0): Population {
 const runs = (random: SeededRandom, count: number, medianMs: number) =>
   Array.from({ length: count }, () => run(random, medianMs));
 const compare = (random: SeededRandom, first: Population[], second: Population[]) =>
-  compareUnits(first, second, { quantile: 0.95, random: random.next });
+  compareUnits(first, second, {
+    quantile: 0.95,
+    random: random.next,
+    failedMs: 10_000,
+    delayMs: { first: 0, second: 0 },
+    factorMin: 1,
+  });
 
 describe('comparison', () => {
   test('of a system with itself finds a difference in at most 5 % of cases', { tags: ['slow'] }, () => {
@@ -47,10 +55,11 @@ describe('comparison', () => {
     expect(compare(random, runs(random, 4, 20), runs(random, 5, 50)).difference).toBe('not-enough-data');
   });
 
-  test('computes no ratio for percentiles that fall among failed requests', () => {
+  test('ranks a percentile among failed requests as worse, without a ratio', () => {
     const random = createRandom('failing');
     const failing = Array.from({ length: 5 }, () => run(random, 20, 100));
-    expect(compare(random, runs(random, 5, 20), failing)).toMatchObject({ difference: 'not-enough-data', ratio: null });
+    expect(compare(random, runs(random, 5, 20), failing)).toMatchObject({ difference: 'worse', ratio: null });
+    expect(compare(random, failing, failing)).toMatchObject({ difference: 'not-enough-data', ratio: null });
   });
 
   test('leaves out a closed-loop run with an outage, which adds hardly any requests', () => {
@@ -115,3 +124,13 @@ describe('Mann–Whitney', () => {
     expect(mannWhitney(a, b)).toBeLessThan(0.05);
   });
 });
+
+test.each([
+  [12.706, 1],
+  [4.303, 2],
+  [2.262, 9],
+  [2.228, 10],
+  [1.98, 120],
+])('the two tails of Student beyond %d hold 5 %% at %d degrees of freedom', (t, freedom) =>
+  expect(studentTails(t, freedom)).toBeCloseTo(0.05, 3),
+);

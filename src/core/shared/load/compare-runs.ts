@@ -1,18 +1,22 @@
 /**
  * Compares the latency of two runs or sets of runs, with a bootstrap interval of the ratio and a Mann-Whitney U test.
+ * If those find no difference over the whole length of the runs, looks for one in a period of them.
  */
 import { bucketUpperUs } from '#algorithms/histogram.ts';
 import type { Random } from '#protocol/step.ts';
-import type { Population } from './latency-counts.ts';
+import { addedDelayMs, areCountsExact } from './generator-effects.ts';
+import { populationOf, quantileMs, type Interval, type Population } from './latency-counts.ts';
 import { workloadGaps } from './load-coverage.ts';
 import type { LoadRun } from './load-run.ts';
-import { outageMsIn } from './load-second.ts';
-import { headline, isMostlyRedirects, measured } from './load-summary.ts';
+import { outageMsIn, type LoadSecond } from './load-second.ts';
+import { generatorShortfalls, headline, isMostlyRedirects, measured } from './load-summary.ts';
+import { mannWhitney } from './mann-whitney.ts';
+import { slowestPeriod, type BlockLatency } from './slow-period.ts';
 
 /** `better`: the second set of runs is faster. `same`: the latencies differ by less than the factor `SAME_WITHIN`. */
 type Difference = 'better' | 'worse' | 'same' | 'not-enough-data';
 
-type Comparison = {
+export type Comparison = {
   difference: Difference;
   quantile: number;
   /** Latency ratio (second set / first set) and its 95% confidence interval; null if it cannot be computed. */
@@ -21,6 +25,12 @@ type Comparison = {
   high: number | null;
   /** p-value of the rank test. */
   p: number | null;
+  /** Whether the quantile of each set falls among its failed requests, so that there is no ratio. */
+  isAmongFailed: { first: boolean; second: boolean };
+  /** Whether the load generator's lag could explain what would otherwise be the result. */
+  isWithinLag: boolean;
+  /** Set if the difference lies in this period of the slower set, in seconds of run time. */
+  period: { fromS: number; toS: number; p: number } | null;
   /**
    * What counts as one sample: a whole run, or a 10 s block of a run. Blocks can show only that these particular runs
    * differ. To show that two systems differ, run each several times, taking turns.
@@ -35,8 +45,8 @@ type Comparison = {
 
 type ComparedRun = Pick<LoadRun, 'plan' | 'seconds' | 'state' | 'summary'>;
 
-const UNITS_MIN = 5;
-const BLOCK_SECONDS = 10;
+export const UNITS_MIN = 5;
+export const BLOCK_SECONDS = 10;
 const BOOTSTRAP_ROUNDS = 2_000;
 const SAME_WITHIN = 1.1;
 const P_MAX = 0.05;
@@ -48,14 +58,63 @@ const P_MAX = 0.05;
 export function compareRuns(
   first: readonly ComparedRun[],
   second: readonly ComparedRun[],
-  options: { quantile: number; random: Random },
+  { quantile, random }: { quantile: number; random: Random },
 ): Comparison {
   const [before, after] = [first.filter(isComparable), second.filter(isComparable)];
   const excluded = first.length + second.length - before.length - after.length;
   const units = Math.min(before.length, after.length) >= UNITS_MIN ? 'runs' : 'blocks';
-  const split = (runs: readonly ComparedRun[]) =>
-    runs.flatMap((run) => (units === 'runs' ? [wholeRun(run)] : blocks(run)));
-  return { units, excluded, ...compareUnits(split(before), split(after), options) };
+  const split = (runs: readonly ComparedRun[]): Population[] =>
+    runs
+      .flatMap((run) => (units === 'runs' ? [rowsOf(run)] : blocksOf(run)).map((rows) => headline(rows, run.plan)))
+      .filter(({ succeeded, failed }) => succeeded + failed > 0);
+  const failedMs = Math.max(0, ...[...before, ...after].map(({ plan }) => plan.timeoutMs));
+  const delayMs = { first: delayMsOf(before, quantile), second: delayMsOf(after, quantile) };
+  // Neighbouring blocks share a queue, so their interval is too narrow. It must also clear the range of `same`.
+  const factorMin = units === 'blocks' ? SAME_WITHIN : 1;
+  const overall = compareUnits(split(before), split(after), { quantile, random, failedMs, delayMs, factorMin });
+  const comparison: Comparison = { ...overall, units, excluded, period: null };
+  // A period counts only if it shows in the quantile of the whole run.
+  const slower = slowerSetOf(overall);
+  if (units === 'runs' || overall.difference !== 'not-enough-data' || slower === null) return comparison;
+  const [slow, fast] = slower === 'second' ? [after, before] : [before, after];
+  const period = periodOf(timeline(slow, quantile, failedMs), timeline(fast, quantile, failedMs));
+  if (period === null) return comparison;
+  return { ...comparison, difference: slower === 'second' ? 'worse' : 'better', isWithinLag: false, period };
+}
+
+function slowerSetOf({ ratio, isAmongFailed }: Overall): 'first' | 'second' | null {
+  if (isAmongFailed.first !== isAmongFailed.second) return isAmongFailed.first ? 'first' : 'second';
+  if (ratio === null) return null;
+  if (ratio > SAME_WITHIN) return 'second';
+  return ratio < 1 / SAME_WITHIN ? 'first' : null;
+}
+
+type TimedBlock = BlockLatency & { fromS: number };
+
+function periodOf(slow: readonly TimedBlock[], fast: readonly TimedBlock[]): Comparison['period'] {
+  const period = slowestPeriod(slow, fast);
+  if (period === null || period.p >= P_MAX) return null;
+  const [start, end] = [slow[period.from]?.fromS ?? 0, slow[period.to - 1]?.fromS ?? 0];
+  return { fromS: start, toS: end + BLOCK_SECONDS, p: period.p };
+}
+
+/** A set's blocks in time order. Blocks that several runs have at the same time are merged; empty ones are left out. */
+function timeline(runs: readonly ComparedRun[], quantile: number, failedMs: number): TimedBlock[] {
+  const blocks = runs.flatMap((run) => blocksOf(run).map((rows, index) => ({ plan: run.plan, rows, index })));
+  return [...Map.groupBy(blocks, ({ index }) => index)].flatMap(([index, parts]) => {
+    const populations = parts.map(({ rows, plan }) => headline(rows, plan));
+    const failed = populations.reduce((sum, population) => sum + population.failed, 0);
+    const histograms = populations.map(({ counts }) => counts);
+    const ms = quantileMs(populationOf(histograms, failed), quantile);
+    const delayMs = Math.max(...parts.map(({ rows, plan }) => addedDelayMs(plan, rows, quantile)));
+    return ms === null ? [] : [{ fromS: index * BLOCK_SECONDS, ms: Math.min(ms, failedMs), delayMs }];
+  });
+}
+
+/** The most that a lagging generator added to the latency of any of the runs; 0 if none lagged. */
+function delayMsOf(runs: readonly ComparedRun[], quantile: number): number {
+  const lagging = runs.filter((run) => generatorShortfalls({ ...run.plan, thresholds: [] }, rowsOf(run)).length > 0);
+  return Math.max(0, ...lagging.map((run) => addedDelayMs(run.plan, rowsOf(run), quantile)));
 }
 
 /**
@@ -63,130 +122,92 @@ export function compareRuns(
  * redirects, because they make the target look too fast. A closed loop also skips load during an outage.
  */
 function isComparable({ state, summary, plan, seconds }: ComparedRun): boolean {
-  if (state !== 'finished' || summary === null || summary.verdict === 'invalid' || summary.invalid.length > 0)
-    return false;
+  if (state !== 'finished' || summary === null || !areCountsExact(plan, summary.invalid)) return false;
   const { offered, measuredMs, coverage } = summary;
   const gaps = workloadGaps(plan, seconds, { endedEarly: null, paused: coverage?.paused === true, measuredMs });
   return offered > 0 && gaps.length === 0 && outageMsIn(measured(seconds, plan)) === 0 && !isMostlyRedirects(summary);
 }
 
-/** Like `compareRuns`, for latencies that are already split into samples (one per run or per 10 s block). */
+type Overall = Omit<Comparison, 'units' | 'excluded' | 'period'>;
+
+const NO_ESTIMATE = { ratio: null, low: null, high: null, p: null };
+
+type UnitOptions = {
+  quantile: number;
+  random: Random;
+  /** The latency at which a failed request ranks: no successful one is slower. */
+  failedMs: number;
+  /** The most that the load generator added to the latencies of each set. */
+  delayMs: { first: number; second: number };
+  /** The factor by which the sets must at least differ. */
+  factorMin: number;
+};
+
+/** Compares latencies that are already split into samples (one per run or per 10 s block). */
 export function compareUnits(
   first: readonly Population[],
   second: readonly Population[],
-  { quantile, random }: { quantile: number; random: Random },
-): Omit<Comparison, 'units' | 'excluded'> {
-  const sizes = { quantile, first: first.length, second: second.length };
-  const noEstimate = { ...sizes, ratio: null, low: null, high: null, p: null };
-  if (Math.min(first.length, second.length) < UNITS_MIN) return { ...noEstimate, difference: 'not-enough-data' };
-  const firstQuantile = pooledQuantile(first);
-  const secondQuantile = pooledQuantile(second);
-  const firstIndexes = first.map((_, index) => index);
-  const secondIndexes = second.map((_, index) => index);
-  const ratio = secondQuantile(secondIndexes, quantile) / firstQuantile(firstIndexes, quantile);
-  const p = mannWhitney(
-    firstIndexes.map((unit) => firstQuantile([unit], quantile)),
-    secondIndexes.map((unit) => secondQuantile([unit], quantile)),
-  );
-  const resample = (units: readonly number[]) => units.map(() => Math.floor(random() * units.length));
-  const ratios: number[] = [];
-  for (let round = 0; round < BOOTSTRAP_ROUNDS; round += 1)
-    ratios.push(secondQuantile(resample(secondIndexes), quantile) / firstQuantile(resample(firstIndexes), quantile));
-  ratios.sort((a, b) => a - b);
+  { quantile, random, failedMs, delayMs, factorMin }: UnitOptions,
+): Overall {
+  const undecided: Overall = {
+    ...NO_ESTIMATE,
+    quantile,
+    first: first.length,
+    second: second.length,
+    difference: 'not-enough-data',
+    isAmongFailed: { first: false, second: false },
+    isWithinLag: false,
+  };
+  if (Math.min(first.length, second.length) < UNITS_MIN) return undecided;
+  const [before, after] = [sampleOf(first, quantile, failedMs, random), sampleOf(second, quantile, failedMs, random)];
+  const p = mannWhitney(before.unitsMs, after.unitsMs);
+  const ratios = Float64Array.from({ length: BOOTSTRAP_ROUNDS }, () => after.resampleMs() / before.resampleMs()).sort();
   const low = ratios[Math.floor(BOOTSTRAP_ROUNDS * 0.025)] ?? NaN;
   const high = ratios[Math.ceil(BOOTSTRAP_ROUNDS * 0.975) - 1] ?? NaN;
-  if (![ratio, low, high].every(Number.isFinite)) return { ...noEstimate, p, difference: 'not-enough-data' };
-  return { ...sizes, ratio, low, high, p, difference: differenceOf({ low, high, p }) };
+  const isAmongFailed = { first: before.ms >= failedMs, second: after.ms >= failedMs };
+  const ratio = after.ms / before.ms;
+  if ((isAmongFailed.first && isAmongFailed.second) || ![ratio, low, high].every(Number.isFinite))
+    return { ...undecided, isAmongFailed };
+  // Widen the interval by what each set's latency may owe to the generator.
+  const widened = {
+    low: low * (1 - delayMs.second / after.ms),
+    high: high / Math.max(0, 1 - delayMs.first / before.ms),
+  };
+  const difference = differenceOf(widened, p, factorMin);
+  const isWithinLag = difference === 'not-enough-data' && differenceOf({ low, high }, p, factorMin) !== difference;
+  const hasRatio = !isAmongFailed.first && !isAmongFailed.second;
+  return { ...undecided, ...(hasRatio && { ratio, low, high }), p, difference, isAmongFailed, isWithinLag };
+}
+
+/** A set's latency at a quantile: of all its samples together, of each, and of a random draw with replacement. */
+function sampleOf(units: readonly Population[], quantile: number, failedMs: number, random: Random) {
+  const pooled = pooledQuantile(units);
+  const msOf = (chosen: readonly number[]): number => Math.min(failedMs, pooled(chosen, quantile));
+  const indexes = [...units.keys()];
+  return {
+    ms: msOf(indexes),
+    unitsMs: indexes.map((unit) => msOf([unit])),
+    resampleMs: () => msOf(indexes.map(() => Math.floor(random() * units.length))),
+  };
 }
 
 /**
  * Reports a difference only if the rank test (`p`) and the bootstrap interval (`low`, `high`) agree. With few samples,
  * either alone gives too many false positives.
  */
-function differenceOf({ low, high, p }: { low: number; high: number; p: number }): Difference {
-  if (p < P_MAX && high < 1) return 'better';
-  if (p < P_MAX && low > 1) return 'worse';
+function differenceOf({ low, high }: Interval, p: number, factorMin: number): Difference {
+  if (p < P_MAX && high < 1 / factorMin) return 'better';
+  if (p < P_MAX && low > factorMin) return 'worse';
   return low > 1 / SAME_WITHIN && high < SAME_WITHIN ? 'same' : 'not-enough-data';
 }
 
-/** A run as one sample: the latencies that its thresholds apply to, without the warm-up and the final drain. */
-function wholeRun({ plan, seconds }: ComparedRun): Population {
-  return headline(measured(seconds, plan), plan);
-}
+/** A run's seconds without the warm-up and the final drain. */
+const rowsOf = ({ plan, seconds }: ComparedRun): LoadSecond[] => measured(seconds, plan);
 
-function blocks({ plan, seconds }: ComparedRun): Population[] {
-  const rows = measured(seconds, plan);
-  const count = Math.floor(rows.length / BLOCK_SECONDS);
-  return Array.from({ length: count }, (_, index) =>
-    headline(rows.slice(index * BLOCK_SECONDS, (index + 1) * BLOCK_SECONDS), plan),
-  );
-}
-
-/**
- * Largest sample size per side for which the p-value is computed exactly. Above it, the normal approximation is
- * accurate enough.
- */
-const EXACT_MAX = 25;
-
-/**
- * Returns the two-sided p-value of the Mann-Whitney U test. It is exact for small samples without ties. Otherwise it
- * uses the normal approximation, corrected for ties and continuity.
- */
-export function mannWhitney(first: readonly number[], second: readonly number[]): number {
-  const n = first.length;
-  const m = second.length;
-  if (n === 0 || m === 0) return 1;
-  let u = 0;
-  for (const a of first) for (const b of second) u += a > b ? 1 : a === b ? 0.5 : 0;
-  const all = [...first, ...second];
-  const hasTies = new Set(all).size < all.length;
-  const smaller = Math.min(u, n * m - u);
-  return !hasTies && n <= EXACT_MAX && m <= EXACT_MAX
-    ? Math.min(1, 2 * exactTail(n, m, smaller))
-    : normalTail(n, m, smaller, all);
-}
-
-/**
- * Returns P(U ≤ u) exactly, by counting the orderings of the two samples that give each U (recurrence of Mann and
- * Whitney 1947).
- */
-function exactTail(n: number, m: number, u: number): number {
-  // ways[k] is the number of orderings with U = k. These are the coefficients of a Gaussian binomial: each round
-  // multiplies the polynomial by (1 − x^(m+i)) / (1 − x^i).
-  let ways = new Float64Array(n * m + 1);
-  ways[0] = 1;
-  for (let i = 1; i <= n; i += 1) {
-    const product = new Float64Array(ways);
-    for (let k = m + i; k <= n * m; k += 1) product[k] = (product[k] ?? 0) - (ways[k - m - i] ?? 0);
-    for (let k = i; k <= n * m; k += 1) product[k] = (product[k] ?? 0) + (product[k - i] ?? 0);
-    ways = product;
-  }
-  let all = 0;
-  let tail = 0;
-  ways.forEach((count, k) => {
-    all += count;
-    if (k <= u) tail += count;
-  });
-  return tail / all;
-}
-
-function normalTail(n: number, m: number, u: number, all: readonly number[]): number {
-  const size = n + m;
-  const counts = new Map<number, number>();
-  for (const value of all) counts.set(value, (counts.get(value) ?? 0) + 1);
-  let ties = 0;
-  for (const count of counts.values()) ties += count ** 3 - count;
-  const variance = ((n * m) / 12) * (size + 1 - ties / (size * (size - 1)));
-  if (!(variance > 0)) return 1;
-  const z = Math.max(0, (n * m) / 2 - u - 0.5) / Math.sqrt(variance);
-  return Math.min(1, 2 * upperTail(z));
-}
-
-/** P(Z > z) of the standard normal, Abramowitz and Stegun 26.2.17, error below 7.5e-8. */
-function upperTail(z: number): number {
-  const t = 1 / (1 + 0.2316419 * z);
-  const poly = t * (0.31938153 + t * (-0.356563782 + t * (1.781477937 + t * (-1.821255978 + t * 1.330274429))));
-  return (Math.exp((-z * z) / 2) / Math.sqrt(2 * Math.PI)) * poly;
+function blocksOf(run: ComparedRun): LoadSecond[][] {
+  const rows = rowsOf(run);
+  const length = Math.floor(rows.length / BLOCK_SECONDS);
+  return Array.from({ length }, (_, index) => rows.slice(index * BLOCK_SECONDS, (index + 1) * BLOCK_SECONDS));
 }
 
 /**

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { createRandom } from '#algorithms/seeded-random.ts';
 import type { LoadPlan } from './load-plan.ts';
 import { lagLimitMs, summarise } from './load-summary.ts';
-import { thresholdTexts, percentileText } from './report-numbers.ts';
+import { errorRatioText, thresholdTexts, percentileText } from './report-numbers.ts';
 import { reportInEnglish } from './report-texts.ts';
 import { runVirtually, type VirtualServer } from './virtual-run.testing.ts';
 
@@ -109,11 +109,27 @@ describe('the verdict', () => {
     expect(summary.errors['status-503']).toBe(summary.failed);
   });
 
-  test('is invalid when the generator lagged', () => {
-    const plan = { loop: OPEN(100), durationMs: 5_000, thresholds: limit(0.95, 100) };
-    const summary = measure(plan, fast, () => 30);
-    expect(summary.verdict).toBe('invalid');
-    expect(summary.invalid[0]).toMatchObject({ rule: 'lag', limit: 2 });
+  test.each([
+    { tookMs: 10, limitMs: 20, verdict: 'invalid' },
+    { tookMs: 10, limitMs: 60, verdict: 'invalid' },
+    { tookMs: 10, limitMs: 200, verdict: 'pass' },
+    { tookMs: 190, limitMs: 200, verdict: 'invalid' },
+    { tookMs: 300, limitMs: 200, verdict: 'fail' },
+  ])('of $tookMs ms against $limitMs ms is $verdict with 30 ms of lag', ({ tookMs, limitMs, verdict }) => {
+    const plan = { loop: OPEN(100), durationMs: 5_000, thresholds: limit(0.95, limitMs) };
+    const server: VirtualServer = (at) => ({ doneMs: at + tookMs });
+    const isInvalid = verdict === 'invalid';
+    expect(measure(plan, server, () => 30)).toMatchObject({
+      verdict,
+      invalid: [{ rule: 'lag', limit: 2 }],
+      judgements: [{ verdict: isInvalid ? 'inconclusive' : verdict }],
+      coverage: { decided: isInvalid ? 0 : 1 },
+    });
+  });
+
+  test('without thresholds is invalid only if lag is a notable part of the latency', () => {
+    const lagging = (server: VirtualServer) => measure({ loop: OPEN(100), durationMs: 5_000 }, server, () => 9).verdict;
+    expect([lagging(fast), lagging((at) => ({ doneMs: at + 2_000 }))]).toEqual(['invalid', 'none']);
   });
 
   test('is a pass if the limits hold despite slight generator lag, and invalid if they do not', () => {
@@ -280,4 +296,18 @@ test('an error limit of 0 passes on few requests, and fails on one error among m
   });
   const { plan } = runVirtually({ durationMs: 100, thresholds }, once);
   expect(summarise(plan, []).judgements).toMatchObject([{ verdict: 'inconclusive' }]);
+});
+
+test('the error ratio of a stopped run is the same beside its threshold and beside its count', () => {
+  const thresholds = [{ metric: 'errors', limitShare: 0.01 } as const];
+  const { plan, seconds } = runVirtually({ loop: OPEN(100, 'constant'), durationMs: 4_000, thresholds }, (at) => ({
+    doneMs: at + 1,
+    ...(at < 1_000 && { error: 'reset' }),
+  }));
+  const summary = summarise(
+    plan,
+    seconds.map((row) => (row.second < 2 ? row : { ...row, ok: 0, intended: [], service: [] })),
+  );
+  const values = summary.judgements.map((result) => thresholdTexts(result, summary, reportInEnglish).value);
+  expect([errorRatioText(summary), ...values]).toEqual(['50 %', '50 %']);
 });

@@ -4,8 +4,8 @@
  * fired.
  */
 import { quantile } from '#algorithms/histogram.ts';
-import { followsFromCounts, GENERATOR_ERRORS } from './counted-verdicts.ts';
 import { finite, evaluateThreshold, type ThresholdResult, type Unobserved } from './evaluate-threshold.ts';
+import { addedDelayMs, areCountsExact, GENERATOR_ERRORS, survives, type AffectedRun } from './generator-effects.ts';
 import { corrected, mergeAll, populationOf, quantileMs, type Population } from './latency-counts.ts';
 import {
   UNINTERRUPTED,
@@ -68,7 +68,7 @@ export type LoadSummary = {
   inFlightMax: number;
   littlesLaw: LittlesLaw;
   workers: { worker: string; ok: number; p50Ms: number | null; p95Ms: number | null; p99Ms: number | null }[];
-  /** Why the latencies are unreliable. The verdict is then `invalid`, unless it follows from the error count alone. */
+  /** Why the latencies are unreliable. The verdict is then `invalid`, unless they could not have changed it. */
   invalid: Invalidity[];
   judgements: ThresholdResult[];
   verdict: LoadVerdict;
@@ -140,18 +140,15 @@ export function summarise(
   const evaluation = evaluate(plan, population, unobserved, gaps);
   // A generator that fell behind makes the run invalid, unless the verdict can be trusted anyway.
   const isHarmless = VERDICT_HOLDS_DESPITE[evaluation.verdict] ?? (() => false);
-  const shortfalls = generatorShortfalls(plan, seconds, offered, sum('notSent'));
+  const shortfalls = generatorShortfalls(plan, seconds);
   const invalid = [
     ...generatorErrors(errors),
     ...redirectInvalidities(plan, { redirects, ok: population.succeeded }),
     ...shortfalls.filter((shortfall) => !isHarmless(shortfall, plan, evaluation.reasons)),
   ];
-  const counted = { offered, failed: sum('failed'), notSent: sum('notSent'), errors, invalid };
-  const trusted =
-    invalid.length === 0 ? evaluation : byCounts(evaluation, (item) => followsFromCounts(plan, item, counted));
-  const { judgements, verdict, reasons } = trusted ?? evaluation;
-  const isValid = trusted !== null;
-  const decided = isValid ? judgements.filter((item) => item.verdict !== 'inconclusive').length : 0;
+  const affected = { plan, seconds, population, offered, notSent: sum('notSent'), errors, invalid };
+  const { judgements, verdict, reasons } = invalid.length === 0 ? evaluation : despite(evaluation, affected);
+  const decided = judgements.filter((item) => item.verdict !== 'inconclusive').length;
   return {
     measuredMs,
     offered,
@@ -177,24 +174,38 @@ export function summarise(
     workers: byWorker(seconds),
     invalid,
     judgements,
-    verdict: isValid ? verdict : 'invalid',
-    inconclusive: isValid ? reasons : [],
+    verdict,
+    inconclusive: reasons,
     coverage: { plannedMs: plan.durationMs, ...interruptions, unanswered, thresholds: judgements.length, decided },
   };
 }
 
-/** The evaluation of a run with unreliable latencies; null if its verdict depends on them. */
-function byCounts(evaluation: Evaluation, isCounted: (result: ThresholdResult) => boolean): Evaluation | null {
-  const counted = evaluation.judgements.filter(isCounted);
-  const isAllCounted = counted.length > 0 && counted.length === evaluation.judgements.length;
-  if (!isAllCounted && !counted.some(({ verdict }) => verdict === 'fail')) return null;
-  const judgements = evaluation.judgements.map((result): ThresholdResult =>
-    counted.includes(result) ? result : { ...result, verdict: 'inconclusive' },
-  );
+/** What remains of an evaluation despite the generator's problems. It is `invalid` if they could have changed it. */
+function despite(evaluation: Evaluation, run: AffectedRun): Evaluation {
+  const undecided = (result: ThresholdResult): ThresholdResult => ({ ...result, verdict: 'inconclusive' });
+  const surviving = evaluation.judgements.filter((result) => survives(result, run));
+  const stands =
+    evaluation.judgements.length === 0
+      ? isDelayNegligible(run)
+      : surviving.length === evaluation.judgements.length || surviving.some(({ verdict }) => verdict === 'fail');
+  if (!stands) return { verdict: 'invalid', judgements: evaluation.judgements.map(undecided), reasons: [] };
+  const judgements = evaluation.judgements.map((result) => (surviving.includes(result) ? result : undecided(result)));
   return { ...evaluation, judgements };
 }
 
+/** A run without thresholds reports its p95, of which the generator's delay may be this fraction. */
+const DELAY_RATIO_MAX = 0.1;
+
+function isDelayNegligible({ plan, seconds, population, invalid }: AffectedRun): boolean {
+  const p95Ms = quantileMs(population, 0.95) ?? 0;
+  return areCountsExact(plan, invalid) && addedDelayMs(plan, seconds, 0.95) <= DELAY_RATIO_MAX * p95Ms;
+}
+
 const perSecond = (requests: number, ms: number): number => (ms > 0 ? (requests * 1_000) / ms : 0);
+
+/** The fraction of the completed requests that failed, as in an error threshold; null if none has completed. */
+export const errorRatioOf = ({ ok, failed }: LoadSummary): number | null =>
+  ok + failed === 0 ? null : failed / (ok + failed);
 
 export function percentilesOf(population: Population): Percentiles {
   const at = (q: number) => finite(quantileMs(population, q));
@@ -261,7 +272,8 @@ function redirectInvalidities({ thresholds }: LoadPlan, responses: Redirected): 
 }
 
 /** Returns the signs that the generator fell behind: late requests, unsent requests or a late timer. */
-function generatorShortfalls(plan: LoadPlan, seconds: LoadSecond[], offered: number, notSent: number): Invalidity[] {
+export function generatorShortfalls(plan: LoadPlan, seconds: readonly LoadSecond[]): Invalidity[] {
+  const [offered, notSent] = [total(seconds, 'offered'), total(seconds, 'notSent')];
   const violations: Invalidity[] = [];
   const lag = p99MsOf(seconds, 'lag') ?? 0;
   const limit = lagLimitMs(plan);
@@ -275,14 +287,14 @@ function generatorShortfalls(plan: LoadPlan, seconds: LoadSecond[], offered: num
 }
 
 /**
- * A passing run tolerates generator lag of up to this multiple of the lag limit. With more lag, the target did not get
- * the planned load, so the run is invalid.
+ * A passing run tolerates generator lag of up to this multiple of the lag limit. With more lag, the target did not quite
+ * get the planned load, so each pass needs a margin as wide as the generator's delay.
  */
 const LATENESS_FACTOR_MAX = 10;
 
 type IsHarmless = (reason: Invalidity, plan: LoadPlan, inconclusive: readonly InconclusiveReason[]) => boolean;
 
-/** For each verdict: whether it stays valid despite a generator shortfall. A verdict without an entry never does. */
+/** For each verdict: the generator shortfalls that are beside the point, and are not reported. */
 const VERDICT_HOLDS_DESPITE: Partial<Record<LoadVerdict, IsHarmless>> = {
   // Generator lag only makes the target look slower, so a pass can still be trusted.
   pass: ({ rule, value, limit }) => rule !== 'not-sent' && value <= limit * LATENESS_FACTOR_MAX,
@@ -296,7 +308,7 @@ const VERDICT_HOLDS_DESPITE: Partial<Record<LoadVerdict, IsHarmless>> = {
 
 type Evaluation = {
   judgements: ThresholdResult[];
-  verdict: Exclude<LoadVerdict, 'invalid'>;
+  verdict: LoadVerdict;
   reasons: InconclusiveReason[];
 };
 

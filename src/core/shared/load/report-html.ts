@@ -6,6 +6,7 @@ import { basisOf, type LoadSummary } from './load-summary.ts';
 import { describeTarget, formatShape, formatThreshold } from './plan-text.ts';
 import {
   coverageText,
+  errorRatioText,
   inconclusiveTexts,
   invalidText,
   thresholdTexts,
@@ -52,7 +53,7 @@ function verdictHtml({ summary, failure, isTunnelled }: LoadRun, t: ReportTransl
   const why =
     invalid.length === 0
       ? ''
-      : `<p>${escapeText(t(verdict === 'invalid' ? 'why-invalid' : 'why-latency-invalid'))}</p><ul>${reasons}</ul>`;
+      : `<p>${escapeText(t(verdict === 'invalid' ? 'why-invalid' : 'why-verdict-stands'))}</p><ul>${reasons}</ul>`;
   const notes = [...inconclusiveTexts(summary, t), coverageText(summary, t), isTunnelled ? t('tunnel') : null]
     .map((text) => (text === null ? '' : `<p>${escapeText(text)}</p>`))
     .join('');
@@ -94,7 +95,7 @@ export function countsTable(run: LoadRun, summary: LoadSummary, t: ReportTransla
       [t('sent'), String(summary.sent), ''],
       [t('not-sent'), String(summary.notSent), ''],
       [t('ok'), String(summary.ok), rate(summary.okPerSecond)],
-      [t('failed'), String(summary.failed), summary.offered === 0 ? '' : percent(summary.failed / summary.offered)],
+      [t('failed'), String(summary.failed), errorRatioText(summary)],
       ...Object.entries(summary.errors).map(([kind, times]) => [`${t('errors')}: ${kind}`, String(times), '']),
       ...Object.entries(summary.redirects ?? {}).map(([where, times]) => [
         `${t('redirects')}: ${where}`,

@@ -2,7 +2,7 @@
 import { digits, fixed, percent, trimmed } from '../format.ts';
 import type { LoadPlan, Threshold } from './load-plan.ts';
 import type { ThresholdResult } from './evaluate-threshold.ts';
-import type { Invalidity, LoadSummary, Percentiles } from './load-summary.ts';
+import { errorRatioOf, type Invalidity, type LoadSummary, type Percentiles } from './load-summary.ts';
 import type { ReportTranslate } from './report-texts.ts';
 
 /** Shown in place of a value that was not measured. */
@@ -15,6 +15,12 @@ export const latencyText = (value: number | null, t: ReportTranslate): string =>
 /** Formats a latency percentile, or a dash if the run had no requests. */
 export const percentileText = ({ offered }: LoadSummary, value: number | null, t: ReportTranslate): string =>
   offered === 0 ? NOTHING : latencyText(value, t);
+
+/** Formats the percentage of failed requests, like the value of an error threshold; empty if none has completed. */
+export function errorRatioText(summary: LoadSummary): string {
+  const ratio = errorRatioOf(summary);
+  return ratio === null ? '' : percent(ratio);
+}
 
 const inUnit = (threshold: Threshold, value: number): string =>
   threshold.metric === 'latency' ? `${digits(value)} ms` : percent(value);
@@ -50,7 +56,7 @@ export function invalidText({ rule, value, limit }: Invalidity, t: ReportTransla
 
 /** Explains a run's `invalid` list, with an introduction if the verdict holds anyway. */
 export const invalidTexts = ({ invalid, verdict }: LoadSummary, t: ReportTranslate): string[] => [
-  ...(invalid.length === 0 || verdict === 'invalid' ? [] : [t('why-latency-invalid')]),
+  ...(invalid.length === 0 || verdict === 'invalid' ? [] : [t('why-verdict-stands')]),
   ...invalid.map((reason) => invalidText(reason, t)),
 ];
 

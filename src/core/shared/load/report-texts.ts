@@ -15,10 +15,10 @@ export const REPORT_TEXTS = {
     'Ces résultats ne reflètent pas la cible.',
     'Estos resultados no reflejan el objetivo.',
   ],
-  'why-latency-invalid': [
-    'The verdict rests on the error count. The latencies are not reliable.',
-    'Le verdict repose sur le nombre d’erreurs. Les latences ne sont pas fiables.',
-    'El veredicto se basa en el número de errores. Las latencias no son fiables.',
+  'why-verdict-stands': [
+    'The following affects the latencies, but could not have changed the result.',
+    'Ce qui suit affecte les latences, mais n’a pas pu changer le résultat.',
+    'Lo siguiente afecta a las latencias, pero no pudo cambiar el resultado.',
   ],
   'invalid-lag': [
     'The load generator lagged: this machine is too busy (p99 {value} ms, at most {limit} ms)',

@@ -253,8 +253,10 @@ test('generator lag voids a latency and says why, but not an error count', () =>
     'fail',
     'fail',
   ]);
-  const slow = lines({ p95: 'under 10ms', 'closed-loop-p90': 'over 0.1ms', recovery: 'under 2s' }, withLag(standing));
+  const slow = lines({ p50: 'under 10ms', 'closed-loop-p90': 'over 0.1ms', recovery: 'under 2s' }, withLag(standing));
   expect(slow).toEqual(Array(3).fill(expect.stringMatching(/^invalid: .*, but the load generator lagged.*p99 \d/)));
+  expect(verdicts({ p95: 'under 10ms' }, withLag(standing))).toEqual(['fail']);
+  expect(verdicts({ p95: 'over 1s' }, withLag(standing))).toEqual(['pass']);
 });
 
 test.each([0, '0', '0%', '0 %', 'at most 0%', 'none'])('errors: %j allows no failed request', (errors) => {

@@ -4,11 +4,11 @@
  */
 import type { GuaranteeResult } from '../guarantees/guarantee-result.ts';
 import type { JournalEvent } from '../state/journal.ts';
-import { areCountsExact, isGeneratorLag, isStall } from '../load/counted-verdicts.ts';
+import { areCountsExact, isStall } from '../load/generator-effects.ts';
 import type { LoadPlan, Threshold } from '../load/load-plan.ts';
 import type { LoadRun } from '../load/load-run.ts';
 import { errorsIn, redirectCount, total, type LoadSecond } from '../load/load-second.ts';
-import { basisOf, type Invalidity, type LoadSummary, measured, summarise } from '../load/load-summary.ts';
+import { basisOf, type Invalidity, measured, summarise } from '../load/load-summary.ts';
 import { invalidText } from '../load/report-numbers.ts';
 import { reportInEnglish } from '../load/report-texts.ts';
 import type { Limit } from '../input/parse-values.ts';
@@ -177,20 +177,10 @@ function evaluateLoad(figure: ScenarioMetric, limit: Limit, plan: LoadPlan, rows
     return inconclusiveBecause('failed-requests');
   const reason = summary.inconclusive?.includes('resent') === true ? 'resent' : null;
   const result: Evaluation = { verdict, found: { value, low, high }, reason };
-  const holdsDespiteLag = quantile !== undefined && exceedsDespiteLag(summary, limit, low);
-  return summary.verdict === 'invalid' && !holdsDespiteLag ? invalidBecause(result, summary.invalid) : result;
+  return summary.verdict === 'invalid' ? invalidBecause(result, summary.invalid) : result;
 }
 
 const INVERTED = { pass: 'fail', fail: 'pass', inconclusive: 'inconclusive' } as const;
-
-/**
- * Whether a latency meets an `over` limit even without the generator's lag: a lag of 5 ms adds at most 5 ms. `low` is
- * the lower end of the latency's confidence interval.
- */
-function exceedsDespiteLag({ invalid }: LoadSummary, limit: Limit, low: number | null): boolean {
-  if (limit.side === 'under' || !invalid.every(isGeneratorLag)) return false;
-  return low === null || low - invalid.reduce((sum, { value }) => sum + value, 0) > limit.value;
-}
 
 /** Evaluates a limit against a single value that has no confidence interval. */
 function compareWithLimit({ side, value: limit }: Limit, value: number | null): Evaluation {
