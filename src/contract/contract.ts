@@ -304,7 +304,9 @@ export const contract = {
   /** Streams the results of a saved load test, and ends after the last row. */
   'load.read': stream<LoadPush>()(inputs.loadRunId),
   'load.annotate': call<true>()(inputs.loadAnnotation),
+  /** Deletes a run. `load.restore` brings it back until Orrery quits. */
   'load.remove': call<true>()(inputs.loadRunId),
+  'load.restore': call<true>()(inputs.loadRunId),
 
   /** Injects a fault and resolves once its effect is measured. Throws `bad-fault` or `unknown-node`. */
   'faults.inject': call<inputs.FaultInjected>()(faultSpec),

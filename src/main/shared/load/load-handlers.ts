@@ -71,5 +71,6 @@ export function loadHandlers(runner: LoadRunner, store: Store): HandlersOf<'load
     'load.read': ({ run }) => readRun(store, run),
     'load.annotate': async (input) => requireRun(await store.request('loads', 'annotate', input), input.run),
     'load.remove': async ({ run }) => requireRun(await store.request('loads', 'remove', run), run),
+    'load.restore': async ({ run }) => requireRun(await store.request('loads', 'restore', run), run),
   };
 }

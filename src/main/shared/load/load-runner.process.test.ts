@@ -305,7 +305,15 @@ describe('stored runs', () => {
     const read = () => gatherRun(run, () => readRun(store, run));
     expect(await read()).toEqual({ ...kept, name: 'before the fix', note: 'two workers' });
     await expect(saveRun(store, kept)).rejects.toMatchObject({ code: 'journal-failed' });
+    const saved = await gatherRun(run, () => readRun(store, run));
     expect(await store.request('loads', 'remove', run)).toBe(true);
+    expect((await store.request('loads', 'list')).map((head) => head.run)).not.toContain(run);
+    expect(await store.request('loads', 'restore', run)).toBe(true);
+    await store.request('loads', 'purge');
+    expect(await gatherRun(run, () => readRun(store, run))).toEqual(saved);
+    await store.request('loads', 'remove', run);
+    await store.request('loads', 'purge');
+    expect(await store.request('loads', 'restore', run)).toBeNull();
     await expect(read()).rejects.toMatchObject({ code: 'not-found' });
     expect(await store.request('loads', 'annotate', { run, name: 'a', note: '' })).toBeNull();
   });

@@ -47,6 +47,9 @@ export function loadTable(db: Db) {
   );
   const annotate = db.prepare<[string, string, string]>('UPDATE load_runs SET name = ?, note = ? WHERE run = ?');
   const remove = db.prepare<[string]>('DELETE FROM load_runs WHERE run = ?');
+  /** Deleted runs that can still be restored. They stay on disk until `purge`, so a crash brings them back. */
+  const removed = new Set<string>();
+  const find = (run: string): Row | undefined => (removed.has(run) ? undefined : read.get(run));
   return {
     /** Saves a run without its per-second data. Throws if the run already exists. */
     save({ marks, ...head }: Omit<LoadRun, 'seconds'>): void {
@@ -56,18 +59,33 @@ export function loadTable(db: Db) {
       for (const { second, body } of rows) insertSecond.run(run, second, body);
     }),
     /** Lists all runs, newest first. */
-    list: () => list.all().map(headOf),
+    list: () =>
+      list
+        .all()
+        .filter(({ run }) => !removed.has(run))
+        .map(headOf),
     read(run: string): Omit<LoadRun, 'seconds'> | null {
-      const row = read.get(run);
+      const row = find(run);
       return row === undefined ? null : { ...headOf(row), marks: JSON.parse(row.marks) as LoadRun['marks'] };
     },
     /** Reads up to `limit` per-second rows that follow `second`. */
     readSeconds: (run: string, second: number, limit: number) => seconds.all(run, second, limit),
     /** Sets a run's name and note. Returns null if there is no such run. */
     annotate: ({ run, name, note }: { run: string; name: string; note: string }) =>
-      annotate.run(name, note, run).changes === 0 ? null : true,
-    /** Deletes a run and its per-second rows. Returns null if there is no such run. */
-    remove: (run: string) => (remove.run(run).changes === 0 ? null : true),
+      removed.has(run) || annotate.run(name, note, run).changes === 0 ? null : true,
+    /** Hides a run until it is restored or purged. Returns null if there is no such run. */
+    remove(run: string): true | null {
+      if (find(run) === undefined) return null;
+      removed.add(run);
+      return true;
+    },
+    /** Returns null if the run was not removed, or has been purged. */
+    restore: (run: string) => (removed.delete(run) ? true : null),
+    /** Deletes the removed runs and their per-second rows for good. */
+    purge(): void {
+      for (const run of removed) remove.run(run);
+      removed.clear();
+    },
   };
 }
 

@@ -27,7 +27,7 @@ import {
   describeCurrentVerdict,
   isChange,
 } from '../../shared/parts/describe-scaling.ts';
-import { fireAndForget, onSingleClick } from '../../shared/event-handlers.ts';
+import { fireAndForget } from '../../shared/event-handlers.ts';
 import { useNowMs } from '../../shared/stores/clock-store.ts';
 import { elasticNow, trafficFractions, type ExplainedTrace } from '../../shared/stores/elastic-store.ts';
 import { useEvents, useNode } from '../../shared/stores/cluster-store.ts';
@@ -102,7 +102,7 @@ function StepLoad() {
   const isLive = useIsLive();
   if (running === 'load') return <StopTest test="load" />;
   return (
-    <Button variant="filled" disabled={running !== undefined || !isLive} onClick={onSingleClick(runStepLoad)}>
+    <Button variant="filled" disabled={running !== undefined || !isLive} onClick={() => fireAndForget(runStepLoad())}>
       {t('elastic.step-load')}
     </Button>
   );

@@ -7,7 +7,7 @@ import type { JournalEvent } from '#core/shared/state/journal.ts';
 import { axisMs, axisWhole, formatMs, formatRate } from '#core/shared/format.ts';
 import { getClient } from '../../shared/bridge.ts';
 import { t } from '../messages/i18n.ts';
-import { usePolled } from '../../shared/parts/use-polled.ts';
+import { useFetched } from '../../shared/parts/use-fetched.ts';
 import { windowNowMs } from '../../shared/stores/clock-store.ts';
 import { elasticNow, type ElasticPoint } from '../../shared/stores/elastic-store.ts';
 import { useEvents, useCluster } from '../../shared/stores/cluster-store.ts';
@@ -110,8 +110,8 @@ function usePointsWithHistory(events: readonly JournalEvent[]): readonly Elastic
     const span = { fromMs: Math.max(0, firstMs - SPAN_S * 1_000), toMs: firstMs };
     return getClient().call('latency.history', { ...span, quantiles: [0.95], by: 'series', group: 'task-sync' });
   }, [firstMs]);
-  // Poll only until the first response. Until it arrives, the chart shows past worker counts without latencies.
-  const latency = usePolled(fetchHistory, () => false);
+  // Until the response arrives, the chart shows past worker counts without latencies.
+  const latency = useFetched(fetchHistory, { keepsPrevious: true }).value;
   const past = useMemo(() => {
     if (firstMs === undefined) return [];
     return pastPoints(events, latency, { fromMs: firstMs - SPAN_S * 1_000, toMs: firstMs });

@@ -18,9 +18,9 @@ export const loadOutcome = {
     'Superada: el 95 % de las {offered} peticiones se respondió en {p95}.',
   ],
   'load.summary.fail': [
-    'Too slow or too many errors: {ok} of {offered} succeeded{p95, select, none {} other {, p95 {p95}}}.',
-    'Trop lent ou trop d’erreurs : {ok} réponses sur {offered}{p95, select, none {} other {, p95 {p95}}}.',
-    'Demasiado lento o con demasiados errores: {ok} de {offered} respondidas{p95, select, none {} other {, p95 {p95}}}.',
+    'Failed: {ok} of {offered} requests succeeded{p95, select, none {} other {, p95 {p95}}}.',
+    'Échec : {ok} requêtes réussies sur {offered}{p95, select, none {} other {, p95 {p95}}}.',
+    'No superada: {ok} de {offered} peticiones correctas{p95, select, none {} other {, p95 {p95}}}.',
   ],
   'load.summary.inconclusive': [
     'Inconclusive: {ok} of {offered} requests succeeded{p95, select, none {} other {, p95 {p95}}}.',
@@ -93,6 +93,36 @@ export const loadOutcome = {
     'Excluded: {count, plural, one {# run} other {# runs}} (invalid, interrupted or mostly redirects).',
     'Exclus : {count, plural, one {# essai} other {# essais}} (non valide, interrompu ou surtout des redirections).',
     'Excluidas: {count, plural, one {# prueba} other {# pruebas}} (no válida, interrumpida o sobre todo redirecciones).',
+  ],
+  'load.ratio-alone': [
+    'Over the whole run, the {quantile} of the second is {ratio} times that of the first.',
+    'Sur tout l’essai, le {quantile} du second est {ratio} fois celui du premier.',
+    'En toda la prueba, el {quantile} de la segunda es {ratio} veces el de la primera.',
+  ],
+  'load.period': [
+    'The difference is clearest from {from} s to {to} s ({p}).',
+    'La différence est la plus nette de {from} s à {to} s ({p}).',
+    'La diferencia es más clara de {from} s a {to} s ({p}).',
+  ],
+  'load.among-failed.first': [
+    'The {quantile} of the first falls among its failed requests.',
+    'Le {quantile} du premier tombe parmi ses requêtes en échec.',
+    'El {quantile} de la primera cae entre sus peticiones fallidas.',
+  ],
+  'load.among-failed.second': [
+    'The {quantile} of the second falls among its failed requests.',
+    'Le {quantile} du second tombe parmi ses requêtes en échec.',
+    'El {quantile} de la segunda cae entre sus peticiones fallidas.',
+  ],
+  'load.within-lag': [
+    'The load generator’s lag could have changed the result. Run again when this machine is less busy.',
+    'Le retard du générateur de charge a pu changer le résultat. Relancez quand cette machine est moins chargée.',
+    'El retraso del generador de carga pudo cambiar el resultado. Repita cuando esta máquina esté menos ocupada.',
+  ],
+  'load.too-short': [
+    'Each side needs {seconds} s of measurements, or five runs.',
+    'Chaque côté demande {seconds} s de mesures, ou cinq essais.',
+    'Cada lado necesita {seconds} s de mediciones, o cinco pruebas.',
   ],
   'load.related': [
     '{count, plural, one {+# related event} other {+# related events}}',

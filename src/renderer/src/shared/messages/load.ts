@@ -90,6 +90,24 @@ export const load = {
     'Escriba peticiones por segundo, como 200',
   ],
   'load.wrong.count': ['Enter a whole number', 'Saisissez un nombre entier', 'Escriba un número entero'],
+  'load.wrong.min': ['Enter at least {limit}', 'Saisissez au moins {limit}', 'Escriba al menos {limit}'],
+  'load.wrong.above': ['Enter more than {limit}', 'Saisissez plus de {limit}', 'Escriba más de {limit}'],
+  'load.wrong.max': ['Enter at most {limit}', 'Saisissez au plus {limit}', 'Escriba como mucho {limit}'],
+  'load.wrong.shape': [
+    'Enter values such as {example}, with times before the end of the test',
+    'Saisissez des valeurs comme {example}, avec des instants avant la fin du test',
+    'Escriba valores como {example}, con tiempos anteriores al final de la prueba',
+  ],
+  'load.wrong.url': [
+    'Enter a URL such as http://localhost:8080/',
+    'Saisissez une URL comme http://localhost:8080/',
+    'Escriba una URL como http://localhost:8080/',
+  ],
+  'load.wrong.headers': [
+    'Enter one header per line, such as Accept: text/html',
+    'Saisissez un en-tête par ligne, comme Accept: text/html',
+    'Escriba una cabecera por línea, como Accept: text/html',
+  ],
   'load.wrong.ambiguous': [
     'Ambiguous number: enter {whole} or {decimal}',
     'Nombre ambigu : saisissez {whole} ou {decimal}',
@@ -222,9 +240,9 @@ export const load = {
   'load.difference.same': ['No difference (within 10 %)', 'Pareil, à 10 % près', 'Igual, dentro del 10 %'],
   'load.difference.not-enough-data': ['Not enough data', 'Données insuffisantes', 'Datos insuficientes'],
   'load.ratio': [
-    'Latency of the second is {ratio} times that of the first (95 % CI: {low} to {high}), p = {p}.',
-    'La latence du second est {ratio} fois celle du premier (IC à 95 % : {low} à {high}), p = {p}.',
-    'La latencia de la segunda es {ratio} veces la de la primera (IC del 95 %: {low} a {high}), p = {p}.',
+    'The {quantile} of the second is {ratio} times that of the first (95 % CI: {low} to {high}, {p}).',
+    'Le {quantile} du second est {ratio} fois celui du premier (IC à 95 % : {low} à {high}, {p}).',
+    'El {quantile} de la segunda es {ratio} veces el de la primera (IC del 95 %: {low} a {high}, {p}).',
   ],
   'load.units.blocks': [
     'Based on 10 s blocks ({first} and {second}): applies to these runs only. Alternate five runs of each for a general result.',

@@ -1,25 +1,21 @@
 /** Load test page: setup and saved runs on the left, results or a comparison on the right. */
 import { ActionIcon, Button, Checkbox, SegmentedControl, Skeleton } from '@mantine/core';
-import { useEffect, useMemo, useState } from 'react';
+import { useEffect } from 'react';
 import { IconTrash } from 'virtual:icons';
-import { createRandom } from '#algorithms/seeded-random.ts';
 import { formatTimestamp } from '../../ui/format-clock.ts';
-import { compareRuns } from '#core/shared/load/compare-runs.ts';
-import { quantileMs } from '#core/shared/load/latency-counts.ts';
-import { isOver, type LoadRun, type LoadRunHead } from '#core/shared/load/load-run.ts';
-import { basisOf, headline, measured } from '#core/shared/load/load-summary.ts';
-import { quantileName } from '#core/shared/load/plan-text.ts';
-import { fixed, formatMs } from '#core/shared/format.ts';
+import { isOver, type LoadRunHead } from '#core/shared/load/load-run.ts';
+import { basisOf } from '#core/shared/load/load-summary.ts';
+import { formatMs } from '#core/shared/format.ts';
 import { t } from '../../messages/i18n.ts';
 import { fireAndForget } from '../../event-handlers.ts';
 import { useCluster } from '../../stores/cluster-store.ts';
-import { Outcome } from '../../ui/StateText.tsx';
-import { Table } from '../../ui/Table.tsx';
-import { EmptyState, Page, Section } from '../../ui/layout.tsx';
+import { EmptyState, Page } from '../../ui/layout.tsx';
+import { CompareView } from './CompareView.tsx';
+import { RunOutcome } from './RunOutcome.tsx';
 import { RunView } from './RunView.tsx';
 import { PlanForm } from './PlanForm.tsx';
-import { translateReport } from './export-run.ts';
-import { loadStore, openLoadPage, openRun, removeRun, showRun, toggleCompared, useLoad } from './load-store.ts';
+import { loadStore, openLoadPage, removeRun, showRun, toggleCompared, useLoad } from './load-store.ts';
+import styles from './load.module.css';
 
 const PANELS = ['set-up', 'runs'] as const;
 
@@ -85,113 +81,6 @@ function NoRun() {
   );
 }
 
-const COMPARED_QUANTILES = [0.5, 0.95, 0.99] as const;
-const TONES = { better: 'ok', worse: 'error', same: 'dim', 'not-enough-data': 'retry' };
-const TABLE_QUANTILES = [0.5, 0.9, 0.95, 0.99, 0.999] as const;
-
-type Sides = { first: LoadRun[]; second: LoadRun[] };
-
-/**
- * Splits the selected runs into two groups to compare. The first group has the runs that are named like the oldest run,
- * and the second has the rest. If all runs have the same name, splits them into an older and a newer half.
- */
-function sidesOf(runs: readonly LoadRun[]): Sides {
-  const inOrder = runs.toSorted((a, b) => a.startedAtMs - b.startedAtMs);
-  const first = inOrder.filter(({ name }) => name === inOrder[0]?.name);
-  if (first.length < inOrder.length) return { first, second: inOrder.filter((run) => !first.includes(run)) };
-  const half = Math.floor(inOrder.length / 2);
-  return { first: inOrder.slice(0, half), second: inOrder.slice(half) };
-}
-
-/** Loads the runs selected for comparison and splits them into two groups. Null until all of them have loaded. */
-function useSides(): Sides | null {
-  const ticked = useLoad((state) => state.ticked);
-  const opened = useLoad((state) => state.opened);
-  useEffect(() => {
-    Promise.all([...ticked].map(openRun)).catch(reportError);
-  }, [ticked]);
-  return useMemo(() => {
-    const runs = [...ticked].flatMap((run) => opened.get(run) ?? []);
-    return runs.length === ticked.size ? sidesOf(runs) : null;
-  }, [ticked, opened]);
-}
-
-/** Compares two groups of saved runs: the latency ratio, its confidence interval and significance. */
-function CompareView() {
-  const sides = useSides();
-  const [quantile, setQuantile] = useState<number>(0.95);
-  const result = useMemo(
-    () => sides && compareRuns(sides.first, sides.second, { quantile, random: createRandom('compare').next }),
-    [sides, quantile],
-  );
-  if (sides === null || result === null) return null;
-  // `low` and `high` bound the ratio's confidence interval, and `p` is the p-value.
-  const { ratio, low, high, p, first, second, units, excluded } = result;
-  return (
-    <div className="stack">
-      <div className="row">
-        <h2>{t('load.compare')}</h2>
-        <span className="row push">
-          <SegmentedControl
-            aria-label={t('load.compare-at')}
-            data={COMPARED_QUANTILES.map((q) => ({ value: q, label: quantileName(q) }))}
-            value={quantile}
-            onChange={setQuantile}
-          />
-          <Button onClick={() => loadStore.setState({ comparing: false })}>{t('load.back')}</Button>
-        </span>
-      </div>
-      <div className="alert" data-tone={TONES[result.difference]} role="status">
-        <strong>{t(`load.difference.${result.difference}`)}</strong>
-        {ratio !== null && low !== null && high !== null && p !== null && (
-          <span>
-            {t('load.ratio', {
-              ratio: fixed(ratio, 2),
-              low: fixed(low, 2),
-              high: fixed(high, 2),
-              p: `${p < 0.001 ? '< ' : ''}${fixed(Math.max(p, 0.001), 3)}`,
-            })}
-          </span>
-        )}
-        <span>{t(`load.units.${units}`, { first, second })}</span>
-        {excluded > 0 && <span>{t('load.excluded', { count: excluded })}</span>}
-      </div>
-      <div className="stack">
-        <SideTable title={t('load.compare-first')} runs={sides.first} />
-        <SideTable title={t('load.compare-second')} runs={sides.second} />
-      </div>
-    </div>
-  );
-}
-
-function SideTable({ title, runs }: { title: string; runs: readonly LoadRun[] }) {
-  const rows = runs.map((run) => ({ run, population: headline(measured(run.seconds, run.plan), run.plan) }));
-  const formatQuantile = (ms: number | null): string => {
-    if (ms === null) return '–';
-    // A quantile is infinite if it falls among the failed requests.
-    return Number.isFinite(ms) ? formatMs(ms) : translateReport('among-failed');
-  };
-  return (
-    <Section title={title}>
-      <Table
-        isPlain
-        label={title}
-        rows={rows}
-        keyOf={({ run }) => run.run}
-        columns={[
-          { title: t('field.name'), wide: true, cell: ({ run }) => run.name },
-          ...TABLE_QUANTILES.map((q) => ({
-            title: quantileName(q),
-            num: true,
-            cell: ({ population }: (typeof rows)[number]) => formatQuantile(quantileMs(population, q)),
-          })),
-          { title: translateReport('verdict'), cell: ({ run }) => <RunOutcome head={run} /> },
-        ]}
-      />
-    </Section>
-  );
-}
-
 /** Saved runs: open one, or select several to compare. */
 function RunList() {
   const saved = useLoad((state) => state.kept);
@@ -206,7 +95,7 @@ function RunList() {
         </Button>
       </div>
       <p className="hint">{t('load.compare-text')}</p>
-      <ul className="stack choices" aria-label={t('load.runs')}>
+      <ul className={styles['runs']} aria-label={t('load.runs')}>
         {saved.map((head) => (
           <RunRow key={head.run} head={head} ticked={ticked.has(head.run)} />
         ))}
@@ -220,35 +109,23 @@ function RunRow({ head, ticked }: { head: LoadRunHead; ticked: boolean }) {
   const { summary } = head;
   const p95 = summary?.[basisOf(head.plan)].p95Ms;
   return (
-    <li data-shown={shown}>
-      <button type="button" aria-pressed={shown} onClick={() => fireAndForget(showRun(head.run))}>
-        <span>{head.name}</span>
-        <RunOutcome head={head} />
-        <span className="num dim">{formatTimestamp(head.startedAtMs)}</span>
-        <span className="num">p95 {formatMs(p95)}</span>
-      </button>
-      <span className="row between">
-        <Checkbox
-          label={t('load.compare')}
-          aria-label={t('load.compare-run', { name: head.name })}
-          checked={ticked}
-          onChange={() => toggleCompared(head.run)}
-        />
-        <ActionIcon
-          aria-label={t('load.remove', { name: head.name })}
-          onClick={() => fireAndForget(removeRun(head.run))}
-        >
-          <IconTrash size={14} />
-        </ActionIcon>
-      </span>
+    <li>
+      <Checkbox
+        aria-label={t('load.compare-run', { name: head.name })}
+        checked={ticked}
+        onChange={() => toggleCompared(head.run)}
+      />
+      <div className="choices">
+        <button type="button" aria-pressed={shown} onClick={() => fireAndForget(showRun(head.run))}>
+          <span>{head.name}</span>
+          <RunOutcome head={head} />
+          <span className="small dim">{formatTimestamp(head.startedAtMs)}</span>
+          <span className="small num">p95 {formatMs(p95)}</span>
+        </button>
+      </div>
+      <ActionIcon aria-label={t('load.remove', { name: head.name })} onClick={() => fireAndForget(removeRun(head))}>
+        <IconTrash size={14} />
+      </ActionIcon>
     </li>
-  );
-}
-
-function RunOutcome({ head: { summary, state } }: { head: LoadRunHead }) {
-  return (
-    <Outcome status={summary?.verdict ?? 'fail'}>
-      {summary === null ? t(`load.state.${state}`) : t(`load.brief.${summary.verdict}`)}
-    </Outcome>
   );
 }

@@ -19,6 +19,7 @@ import { TextArea, TextBox, CheckboxField } from '../../ui/fields.tsx';
 import { choose } from '../scenarios/scenarios-store.ts';
 import {
   BEGINNER_PRESETS,
+  FIRST_DRAFT,
   presetDraft,
   OTHER_PRESETS,
   readDraft,
@@ -28,6 +29,7 @@ import {
   type Draft,
   type DraftProblems,
   type Preset,
+  type Problem,
 } from './draft.ts';
 import { translateReport } from './export-run.ts';
 import { changeDraft, loadStore, startDraft, useLoad } from './load-store.ts';
@@ -184,21 +186,21 @@ const FIELD_VALUE_TYPES: Partial<Record<DraftInputProps['name'], 'rate' | 'count
   thresholds: 'thresholds',
 };
 
+/** A field's error message. `expected` describes the form that the field's text must have. */
+function problemText(problem: Problem | undefined, expected: string): string | undefined {
+  if (problem === undefined) return undefined;
+  return problem.kind === 'form' ? expected : t(`load.wrong.${problem.kind}`, problem);
+}
+
 /** Text input for one draft field, with its parsed value or validation error. */
 function DraftInput({ fields: { draft, plan, problems }, name, ...texts }: DraftInputProps) {
-  const problem = problems[name];
   const canonicalText = plan === null ? null : canonicalTextOf(name, draft, plan);
   return (
     <TextBox
       {...texts}
       {...(canonicalText !== null && { description: `= ${canonicalText}`, inputWrapperOrder: INPUT_WRAPPER_ORDER })}
       value={draft[name]}
-      error={
-        problem &&
-        (problem.readings === null
-          ? t(`load.wrong.${FIELD_VALUE_TYPES[name] ?? 'duration'}`)
-          : t('load.wrong.ambiguous', problem.readings))
-      }
+      error={problemText(problems[name], t(`load.wrong.${FIELD_VALUE_TYPES[name] ?? 'duration'}`))}
       onChange={(text) => changeDraft({ [name]: text })}
     />
   );
@@ -234,7 +236,7 @@ function TargetFields(fields: FieldProps) {
               label={t('load.headers')}
               placeholder="Accept: text/html"
               value={draft.headers}
-              error={problems.headers?.reason}
+              error={problemText(problems.headers, t('load.wrong.headers'))}
               onChange={(text) => changeDraft({ headers: text })}
             />
           </div>
@@ -246,7 +248,7 @@ function TargetFields(fields: FieldProps) {
           <TextBox
             label={t('field.address')}
             value={draft.url}
-            error={problems.url?.reason}
+            error={problemText(problems.url, t('load.wrong.url'))}
             onChange={(text) => changeDraft({ target: 'http', url: text })}
           />
           {/^\s*https:/i.test(draft.url) && (
@@ -300,7 +302,7 @@ function OpenFields(fields: FieldProps) {
         <TextBox
           label={t(`load.shape-arg.${shape}`)}
           value={draft.shapeArguments[shape]}
-          error={problems.shape?.reason}
+          error={problemText(problems.shape, t('load.wrong.shape', { example: FIRST_DRAFT.shapeArguments[shape] }))}
           onChange={(text) => changeDraft({ shapeArguments: { ...draft.shapeArguments, [shape]: text } })}
         />
       )}

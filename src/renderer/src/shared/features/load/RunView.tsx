@@ -221,6 +221,7 @@ function RunResult({ run, summary, rerun }: ResultProps) {
   const { loop } = run.plan;
   const hasRunError = run.state === 'failed';
   const verdict = hasRunError ? 'fail' : summary.verdict;
+  const isUndecided = hasRunError || verdict === 'invalid';
   const inconclusiveReasons = inconclusiveTexts(summary, translateReport);
   // One reason is enough: a generator that lags usually also wakes late.
   const invalidReason = invalidTexts({ ...summary, invalid: summary.invalid.slice(0, 1) }, translateReport).join(' ');
@@ -245,7 +246,7 @@ function RunResult({ run, summary, rerun }: ResultProps) {
         {run.isTunnelled && <p>{translateReport('tunnel')}</p>}
         <p className="row small">
           {summary.judgements.map((result) => (
-            <Outcome key={formatThreshold(result.threshold)} status={verdict === 'invalid' ? 'none' : result.verdict}>
+            <Outcome key={formatThreshold(result.threshold)} status={isUndecided ? 'none' : result.verdict}>
               {`${formatThreshold(result.threshold)}: ${thresholdTexts(result, summary, translateReport).value}`}
             </Outcome>
           ))}
@@ -277,8 +278,8 @@ function verdictSentence({ plan, seconds }: LoadRun, summary: LoadSummary): stri
 }
 
 /** The most frequent redirect target, if redirects invalidated the run. */
-function redirectOf({ invalid, redirects = {} }: LoadSummary): string | null {
-  if (!invalid.some(({ rule }) => rule === 'redirected')) return null;
+function redirectOf({ verdict, invalid, redirects = {} }: LoadSummary): string | null {
+  if (verdict !== 'invalid' || !invalid.some(({ rule }) => rule === 'redirected')) return null;
   return Object.keys(redirects).toSorted((a, b) => (redirects[b] ?? 0) - (redirects[a] ?? 0))[0] ?? null;
 }
 

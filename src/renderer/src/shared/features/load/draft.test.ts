@@ -54,9 +54,25 @@ describe('a draft', () => {
     expect(Object.keys(problems).sort()).toEqual(['duration', 'shape', 'thresholds', 'work']);
   });
 
+  test.each([
+    ['duration', '0s', { kind: 'min', limit: '100ms' }],
+    ['duration', '25h', { kind: 'max', limit: '1440min' }],
+    ['warmup', '11min', { kind: 'max', limit: '10min' }],
+    ['timeout', '0s', { kind: 'min', limit: '10ms' }],
+    ['timeout', '2min', { kind: 'max', limit: '1min' }],
+    ['work', '2min', { kind: 'max', limit: '1min' }],
+    ['rate', '200000', { kind: 'max', limit: '100000' }],
+    ['thresholds', 'p95<2min', { kind: 'max', limit: '1min' }],
+  ])('names the limit that a %s of %s breaks', (field, text, problem) => {
+    expect(readDraft({ ...FIRST_DRAFT, [field]: text }, 'seed')).toEqual({
+      plan: null,
+      problems: { [field]: problem },
+    });
+  });
+
   test('needs a positive rate, unless it ramps up from zero', () => {
     const idle = { ...FIRST_DRAFT, rate: '0' };
-    expect(readDraft(idle, 'seed')).toMatchObject({ plan: null, problems: { rate: { reason: 'no requests' } } });
+    expect(readDraft(idle, 'seed')).toMatchObject({ plan: null, problems: { rate: { kind: 'above', limit: '0' } } });
     const rising = { ...FIRST_DRAFT.shapeArguments, ramp: '50' };
     expect(readDraft({ ...idle, shape: 'ramp', shapeArguments: rising }, 'seed').plan).not.toBeNull();
   });

@@ -1,8 +1,8 @@
 /** The load form's raw text fields, and their conversion to and from a plan. */
+import type { z } from 'zod';
 import { OrreryError } from '#protocol/errors.ts';
 import {
   completePlan,
-  PLAN_LIMITS,
   type HttpHeaders,
   type LoadPlan,
   type LoadShape,
@@ -18,6 +18,7 @@ import {
   parseThresholds,
   parseWork,
 } from '#core/shared/load/plan-text.ts';
+import { loadPlan } from '#core/shared/load/plan-schema.ts';
 import { parseDuration, parseNumber, parseRate, throwUsageError } from '#core/shared/input/parse-values.ts';
 import { formatDuration } from '#core/shared/format.ts';
 
@@ -144,10 +145,13 @@ export function presetDraft(preset: Preset, inProject?: Pick<Draft, 'target' | '
 }
 
 /**
- * A field's validation error. For an ambiguous number such as `1,000`, `readings` holds its value as a whole number and
- * as a decimal.
+ * A field's validation error. `form`: the text cannot be parsed. `ambiguous`: a number such as `1,000`, with its value
+ * as a whole number and as a decimal. The others name a limit that the value breaks.
  */
-export type Problem = { reason: string; readings: { whole: string; decimal: string } | null };
+export type Problem =
+  | { kind: 'form' }
+  | { kind: 'ambiguous'; whole: string; decimal: string }
+  | { kind: 'min' | 'above' | 'max'; limit: string };
 export type DraftProblems = Partial<Record<keyof Draft, Problem>>;
 
 /** Parses a draft into a plan, or returns its errors by field. */
@@ -158,9 +162,9 @@ export function readDraft(draft: Draft, seed: string): { plan: LoadPlan | null; 
       return parse();
     } catch (error) {
       if (!(error instanceof OrreryError)) throw error;
-      const { reason = error.message, whole, decimal } = error.details;
-      const readings = whole === undefined ? null : { whole: String(whole), decimal: String(decimal) };
-      problems[field] = { reason: String(reason), readings };
+      const { whole, decimal } = error.details;
+      problems[field] =
+        whole === undefined ? { kind: 'form' } : { kind: 'ambiguous', whole: String(whole), decimal: String(decimal) };
       return null;
     }
   };
@@ -176,17 +180,15 @@ export function readDraft(draft: Draft, seed: string): { plan: LoadPlan | null; 
   const target = parseField('url', () => targetOf(draft, headers, work));
   // An open loop uses only `rate` and `shape`, and a closed loop only `users` and `think`. The other pair is ignored.
   const isOpenLoop = draft.loop === 'open';
-  const readRate = (): number => atMost(PLAN_LIMITS.rateMax, parseRate(draft.rate));
-  const readUsers = (): number => atMost(PLAN_LIMITS.usersMax, positiveInteger(draft.users));
-  const rate = isOpenLoop ? (parseField('rate', readRate) ?? 1) : 0;
-  const users = isOpenLoop ? 1 : (parseField('users', readUsers) ?? 1);
+  const rate = isOpenLoop ? (parseField('rate', () => parseRate(draft.rate)) ?? 1) : 0;
+  const users = isOpenLoop ? 1 : (parseField('users', () => positiveInteger(draft.users)) ?? 1);
   const requests = parseUnlessBlank('requests', positiveInteger);
   const shape = isOpenLoop ? parseField('shape', () => shapeOf(draft, durationMs)) : null;
   // A rate of 0 is allowed for the other load shapes, because their rate changes over time.
   const needsPositiveRate = shape?.kind === 'constant' || shape?.kind === 'poisson';
-  if (rate === 0 && needsPositiveRate) problems.rate = { reason: 'no requests', readings: null };
+  if (rate === 0 && needsPositiveRate) problems.rate = { kind: 'above', limit: '0' };
   const thinkMs = isOpenLoop ? 0 : (parseField('think', () => parseDuration(draft.think)) ?? 0);
-  if (Object.keys(problems).length > 0 || target === null) return { plan: null, problems };
+  if (target === null) return { plan: null, problems };
   const plan = completePlan({
     target,
     loop: shape === null ? { kind: 'closed', users, thinkMs } : { kind: 'open', rate, shape },
@@ -197,11 +199,34 @@ export function readDraft(draft: Draft, seed: string): { plan: LoadPlan | null; 
     seed,
     thresholds,
   });
-  return { plan, problems };
+  for (const issue of loadPlan.safeParse(plan).error?.issues ?? []) problems[fieldOf(issue)] ??= problemOf(issue);
+  return { plan: Object.keys(problems).length === 0 ? plan : null, problems };
 }
 
-const atMost = (limit: number, value: number): number =>
-  value <= limit ? value : throwUsageError(`${value} is more than ${limit}`);
+/** The form's field for each part of a plan. An issue belongs to the first name in its path that is listed. */
+const FIELDS: Partial<Record<PropertyKey, keyof Draft>> = {
+  durationMs: 'duration',
+  warmupMs: 'warmup',
+  timeoutMs: 'timeout',
+  requestsMax: 'requests',
+  thresholds: 'thresholds',
+  shape: 'shape',
+  rate: 'rate',
+  users: 'users',
+  thinkMs: 'think',
+  work: 'work',
+  headers: 'headers',
+};
+
+const fieldOf = ({ path }: z.core.$ZodIssue): keyof Draft => path.flatMap((name) => FIELDS[name] ?? [])[0] ?? 'url';
+
+function problemOf(issue: z.core.$ZodIssue): Problem {
+  if ((issue.code !== 'too_small' && issue.code !== 'too_big') || issue.origin !== 'number') return { kind: 'form' };
+  const bound = Number(issue.code === 'too_big' ? issue.maximum : issue.minimum);
+  const limit = String(issue.path.at(-1)).endsWith('Ms') ? formatDuration(bound) : String(bound);
+  if (issue.code === 'too_big') return { kind: 'max', limit };
+  return { kind: issue.inclusive === false ? 'above' : 'min', limit };
+}
 
 function positiveInteger(text: string): number {
   const value = parseNumber(text);

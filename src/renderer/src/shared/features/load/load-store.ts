@@ -19,6 +19,7 @@ import { getClient } from '../../bridge.ts';
 import { fireAndForget } from '../../event-handlers.ts';
 import { addFeed, keepReading } from '../../stores/feeds.ts';
 import { openStopDialog } from '../../stores/navigation-store.ts';
+import { deleteWithUndo } from '../../undo.ts';
 import { FIRST_DRAFT, readDraft, type Draft } from './draft.ts';
 
 type LoadState = {
@@ -218,21 +219,25 @@ export async function annotateRun(run: string, name: string, note: string): Prom
   await refreshRuns();
 }
 
-export async function removeRun(run: string): Promise<void> {
-  if (!(await callPanel('load.remove', { run }))) return;
-  loadStore.setState(({ opened, shown, ticked }) => {
-    const remaining = new Map(opened);
-    remaining.delete(run);
-    return {
-      opened: remaining,
-      shown: shown === run ? null : shown,
-      ticked: ticked.difference(new Set([run])),
-    };
-  });
+export async function removeRun({ run, name }: LoadRunHead): Promise<void> {
+  const remove = async () => {
+    await getClient().call('load.remove', { run });
+    return () => getClient().call('load.restore', { run }).then(refreshRuns);
+  };
+  if (!(await deleteWithUndo({ name, remove }))) return;
+  loadStore.setState(({ opened, shown, live, ticked, comparing }) => ({
+    opened: new Map([...opened].filter(([other]) => other !== run)),
+    shown: shown === run ? null : shown,
+    live: live?.run === run ? null : live,
+    ...selection(ticked.difference(new Set([run])), comparing),
+  }));
   await refreshRuns();
 }
 
 /** Toggles a run's selection for comparison. */
 export function toggleCompared(run: string): void {
-  loadStore.setState(({ ticked }) => ({ ticked: ticked.symmetricDifference(new Set([run])) }));
+  loadStore.setState(({ ticked, comparing }) => selection(ticked.symmetricDifference(new Set([run])), comparing));
 }
+
+/** A comparison closes when it has fewer than two runs. */
+const selection = (ticked: Set<string>, comparing: boolean) => ({ ticked, comparing: comparing && ticked.size >= 2 });

@@ -4,6 +4,7 @@ import type { LoadPlan } from '#core/shared/load/load-plan.ts';
 import { basisOf, type LoadSummary } from '#core/shared/load/load-summary.ts';
 import { formatThreshold } from '#core/shared/load/plan-text.ts';
 import {
+  errorRatioText,
   isOpen,
   thresholdTexts,
   latencyViews,
@@ -195,7 +196,7 @@ export function Figures({ summary, plan }: { summary: LoadSummary; plan: LoadPla
   const succeeded = t('load.succeeded', { ok: formatCount(summary.ok), offered: formatCount(offered) });
   const figures = [
     [t('load.throughput'), formatRate(summary.okPerSecond), succeeded],
-    [translateReport('failed'), formatCount(failed), offered === 0 ? '' : `${fixed((failed / offered) * 100, 2)} %`],
+    [translateReport('failed'), formatCount(failed), errorRatioText(summary)],
     ['p95', ms(headline.p95Ms), `p50 ${ms(headline.p50Ms)}`],
     ['p99', ms(headline.p99Ms), `${translateReport('max')} ${ms(headline.maxMs)}`],
   ];
