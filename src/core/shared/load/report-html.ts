@@ -1,5 +1,5 @@
 /** Writes a load test's report as a self-contained HTML file. */
-import { digits, fixed, formatDuration, percent } from '../format.ts';
+import { digits, fixed, formatDuration } from '../format.ts';
 import type { LoadMark, LoadRun } from './load-run.ts';
 import { pointsOf, secondAt, secondsPerPoint, wholeSeconds } from './load-series.ts';
 import { basisOf, type LoadSummary } from './load-summary.ts';
