@@ -99,6 +99,8 @@ export type SamplePush = {
 };
 /** One log line. If `restarted` is set, this is only a marker: the lines after it come from the service's next run. */
 export type LogPush = { atMs: number | null; stream: 'stdout' | 'stderr'; text: string; restarted?: true };
+/** `atMs` is by the receiver's wall clock. `intervalMs` is the heartbeat interval that was set then, if known. */
+export type PastBeat = { atMs: number; intervalMs: number | null };
 export type NodeUsage = { node: string; atMs: number; cpuShare: number; memoryBytes: number | null };
 
 export type HostInfo = { host: 'electron' | 'web'; version: string; platform: string; dataFolder: string };
@@ -276,11 +278,8 @@ export const contract = {
   'traces.list': call<TraceHead[]>()(inputs.traceQuery),
   /** One trace as a list of parts, each with the spans of one node or the client. Empty if it was not sampled. */
   'traces.read': call<TracePart[]>()(inputs.traceId),
-  /**
-   * Returns the arrival times of each node's heartbeats in the last minute, in order. They are wall-clock times of the
-   * receiving master or headnode.
-   */
-  'heartbeats.past': call<Record<string, number[]>>()(nothing),
+  /** Returns each node's heartbeats of the last two minutes, in order. */
+  'heartbeats.past': call<Record<string, PastBeat[]>>()(nothing),
   'samples.follow': stream<SamplePush[]>()(sampleOptions),
 
   /** Streams the state of the demo traffic. Demo requests are sent only while this stream is open. */

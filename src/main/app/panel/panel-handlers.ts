@@ -61,7 +61,7 @@ import type { PanelWeather } from '../../cluster/weather/panel-weather.ts';
 import { weatherHandlers } from '../../cluster/weather/panel-weather.ts';
 
 /** The span of heartbeat history that the window draws. */
-const PAST_BEATS_MS = 60_000;
+const PAST_BEATS_MS = 120_000;
 
 export type PanelServices = {
   clusters: Clusters;
@@ -142,7 +142,11 @@ export function panelHandlers(services: PanelServices): Handlers {
     'latency.history': (query) => services.latency.history(query),
     'traces.list': (query) => services.latency.traces(query),
     'traces.read': ({ trace }) => services.latency.trace(trace),
-    'heartbeats.past': () => Promise.resolve(samples.heartbeats.since(services.clock.nowMs() - PAST_BEATS_MS)),
+    async 'heartbeats.past'() {
+      // An earlier cluster had nodes of the same names.
+      const { startingSinceMs } = services.journal.snapshot();
+      return samples.heartbeats.since(Math.max(startingSinceMs ?? 0, services.clock.nowMs() - PAST_BEATS_MS));
+    },
     'samples.follow': (subscription, signal) => samples.follow(signal, subscription),
     'demo.follow': (_, signal) => services.demo.follow(signal),
     'demo.set': ({ isOn }) => services.demo.set(isOn),

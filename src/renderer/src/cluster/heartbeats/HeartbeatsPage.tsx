@@ -18,7 +18,7 @@ import { ParametersForm } from '../parts/ParametersForm.tsx';
 import { displayStateOf } from '../../shared/parts/display-state.ts';
 import { useNowMs } from '../../shared/stores/clock-store.ts';
 import { useEvents, useMembers } from '../../shared/stores/cluster-store.ts';
-import { beatsOf, detectorOf, lastBeatOf, suspicionOf, useSamplesTick } from '../../shared/stores/samples-store.ts';
+import { beatsOf, detectorOf, lastBeatMsOf, suspicionOf, useSamplesTick } from '../../shared/stores/samples-store.ts';
 import { selectNodes, useSelection } from '../../shared/stores/selection-store.ts';
 import { Canvas } from '../../shared/ui/Canvas.tsx';
 import { Outcome, StateText } from '../../shared/ui/StateText.tsx';
@@ -27,14 +27,14 @@ import { prepareCanvas, type Colours } from '../../shared/ui/canvas.ts';
 import { Page, Section } from '../../shared/ui/layout.tsx';
 import { NodeSuspicion } from './NodeSuspicion.tsx';
 import { PhiGauge } from './PhiGauge.tsx';
-import { beatTicks, missedBeats } from './beat-scale.ts';
-import { isOverdue, latestCountdown } from './countdown.ts';
+import { beatTicks } from './beat-scale.ts';
+import { isOverdue, latestCountdown, missedBy } from './countdown.ts';
 import styles from './heartbeats.module.css';
 import { verdictsIn, type MonitorVerdict } from './verdicts.ts';
 
 /** Returns the node that most recently became suspect or dead and has heartbeat data. The page shows it by default. */
 function newestFailure(members: readonly NodeSnapshot[]): NodeSnapshot | undefined {
-  const failing = members.filter(({ node, state }) => (state === 'suspect' || state === 'dead') && lastBeatOf(node));
+  const failing = members.filter(({ node, state }) => (state === 'suspect' || state === 'dead') && lastBeatMsOf(node));
   return failing.toSorted((a, b) => b.sinceMs - a.sinceMs)[0];
 }
 
@@ -121,8 +121,8 @@ function MemberTable({ members }: { members: readonly NodeSnapshot[] }) {
   const { nodes: selected } = useSelection();
   useSamplesTick();
   const ageOfBeat = ({ node }: NodeSnapshot) => {
-    const beat = lastBeatOf(node);
-    const age = beat ? t('age.ago', { age: formatElapsed(nowMs - beat.atMs) }) : '–';
+    const beatMs = lastBeatMsOf(node);
+    const age = beatMs === undefined ? '–' : t('age.ago', { age: formatElapsed(nowMs - beatMs) });
     return <span data-testid={`beat-age-${node}`}>{age}</span>;
   };
   const gaugeOf = (which: 'suspect' | 'dead', label: string): Column<NodeSnapshot> => ({
@@ -132,8 +132,9 @@ function MemberTable({ members }: { members: readonly NodeSnapshot[] }) {
       const countdown = latestCountdown(node);
       if (countdown === undefined) return null;
       const deadline = countdown[which];
-      const isCounting = node.state !== 'dead' && isOverdue(countdown);
-      return <PhiGauge {...deadline} label={label} text={isCounting ? formatElapsed(deadline.leftMs) : '–'} />;
+      return (
+        <PhiGauge {...deadline} label={label} text={isOverdue(countdown) ? formatElapsed(deadline.leftMs) : '–'} />
+      );
     },
   });
   return (
@@ -154,7 +155,7 @@ function MemberTable({ members }: { members: readonly NodeSnapshot[] }) {
             </span>
           ),
         },
-        { title: t('field.state'), cell: (node) => <StateText state={displayStateOf(node)} /> },
+        { title: t('field.state'), cell: (node) => <MemberState node={node} /> },
         { title: t('field.last-beat'), num: true, cell: ageOfBeat },
         {
           title: t('heartbeats.last-minute'),
@@ -181,9 +182,15 @@ function intervalText(node: NodeSnapshot) {
   return countdown && `${formatMs(countdown.meanMs)} ± ${formatMs(countdown.sigmaMs)}`;
 }
 
-function missedBy(node: NodeSnapshot) {
-  const countdown = latestCountdown(node);
-  return countdown && missedBeats(beatsOf(node.node), countdown.everyMs, countdown.silentMs);
+/** The failure detector's verdict comes first, because a paused node is also declared dead. */
+function MemberState({ node }: { node: NodeSnapshot }) {
+  const state = displayStateOf(node);
+  if (state !== 'paused' || node.monitorState !== 'dead') return <StateText state={state} />;
+  return (
+    <>
+      <StateText state="unheard" /> <span className="dim">({t('state.paused')})</span>
+    </>
+  );
 }
 
 /** One node's heartbeats over the last minute, drawn as ticks. */

@@ -16,7 +16,7 @@ import { faultSpans } from '../../shared/parts/fault-spans.ts';
 import { displayStateOf } from '../../shared/parts/display-state.ts';
 import { useNowMs } from '../../shared/stores/clock-store.ts';
 import { useEvents } from '../../shared/stores/cluster-store.ts';
-import { beatsOf, lastBeatOf, suspicionOf, suspicionsOf, useSamplesTick } from '../../shared/stores/samples-store.ts';
+import { beatsOf, lastBeatMsOf, suspicionOf, suspicionsOf, useSamplesTick } from '../../shared/stores/samples-store.ts';
 import { PropertyList } from '../../shared/ui/PropertyList.tsx';
 import { AXIS_NUMBERS, TimeChart } from '../../shared/ui/TimeChart.tsx';
 import { legendStyle } from '../../shared/ui/canvas.ts';
@@ -33,11 +33,8 @@ export function NodeSuspicion({ node }: { node: NodeSnapshot }) {
   const isDead = node.state === 'dead';
   const parameters = parametersOf(node);
   const countdown = latestCountdown(node);
+  const lastBeatMs = lastBeatMsOf(node.node);
   const sentenceOf = ({ suspect, dead }: Countdown): string => {
-    if (isDead) {
-      const silentMs = nowMs - (lastBeatOf(node.node)?.atMs ?? nowMs);
-      return t('phi.dead-sentence', { node: node.node, age: formatElapsed(silentMs) });
-    }
     const after = { suspect: formatMs(suspect.afterMs), dead: formatMs(dead.afterMs) };
     return t('phi.sentence', { node: node.node, state: t(`state.${displayStateOf(node)}`), ...after });
   };
@@ -45,9 +42,12 @@ export function NodeSuspicion({ node }: { node: NodeSnapshot }) {
     <div className="split">
       <Section title={t('phi.title', { node: node.node })}>
         {countdown && <p className="pad">{sentenceOf(countdown)}</p>}
+        {isDead && lastBeatMs !== undefined && (
+          <p className="pad">{t('phi.dead-sentence', { node: node.node, age: formatElapsed(nowMs - lastBeatMs) })}</p>
+        )}
         {parameters && <PhiChart node={node.node} parameters={parameters} />}
         <div className="pad">
-          {countdown && !isDead ? <Deadlines countdown={countdown} /> : <p className="dim">{t('phi.none')}</p>}
+          {countdown ? <Deadlines countdown={countdown} /> : <p className="dim">{t('phi.none')}</p>}
         </div>
       </Section>
       <Section title={t('gaps.title', { node: node.node })}>

@@ -14,7 +14,7 @@ import { isOverdue, latestCountdown } from './countdown.ts';
 export function Suspicion({ node }: { node: NodeSnapshot }) {
   useSamplesTick();
   const countdown = latestCountdown(node);
-  if (countdown === undefined || node.state === 'dead') return null;
+  if (countdown === undefined) return null;
   return (
     <PropertyList
       properties={(['suspect', 'dead'] as const).map((which) => [

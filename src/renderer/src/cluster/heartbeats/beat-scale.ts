@@ -1,5 +1,6 @@
 /** Scales for the heartbeat strip and the φ gauge. */
 import type { Beat } from '#protocol/stream.ts';
+import type { PastBeat } from '#contract/contract.ts';
 
 export const STRIP_SPAN_MS = 60_000;
 /** Default maximum of the φ gauge, since φ can be infinite. `phiMax` raises it for high thresholds. */
@@ -37,10 +38,18 @@ export function phiFraction(phi: number, max = PHI_SHOWN_MAX): number {
   return Math.min(phi, max) / max;
 }
 
-/** Estimates how many heartbeats were missed, both between the given heartbeats and since the last one. */
-export function missedBeats(beats: Iterable<Pick<Beat, 'gapMs'>>, intervalMs: number, silentMs: number): number {
-  const missedIn = (gapMs: number): number => Math.max(0, Math.round(gapMs / intervalMs) - 1);
-  let missed = Math.max(0, Math.floor(silentMs / intervalMs - 0.5));
-  for (const { gapMs } of beats) if (gapMs !== null) missed += missedIn(gapMs);
+/**
+ * Counts the heartbeats that were due in the last STRIP_SPAN_MS and did not arrive. One counts as missed once it is half
+ * an interval late. Across a change of the interval, the longer one applies. `intervalMs` is the current interval.
+ */
+export function missedBeats(beats: readonly PastBeat[], intervalMs: number, nowMs: number): number {
+  let missed = 0;
+  for (const [at, beat] of beats.entries()) {
+    const next = beats[at + 1] ?? { atMs: nowMs, intervalMs };
+    const everyMs = Math.max(beat.intervalMs ?? intervalMs, next.intervalMs ?? intervalMs);
+    const overdue = Math.floor((next.atMs - beat.atMs) / everyMs - 0.5);
+    const tooOld = Math.max(0, Math.floor((nowMs - STRIP_SPAN_MS - beat.atMs) / everyMs));
+    missed += Math.max(0, overdue - tooOld);
+  }
   return missed;
 }

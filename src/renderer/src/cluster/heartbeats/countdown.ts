@@ -6,7 +6,8 @@ import { phi, silenceUntil } from '#containers/cluster/algorithms/phi-accrual.ts
 import type { DetectorParameters, Suspicion } from '#protocol/stream.ts';
 import type { NodeSnapshot } from '#core/shared/state/cluster-snapshot.ts';
 import { monitorOf } from '#core/shared/state/node-names.ts';
-import { detectorOf, suspicionOf } from '../../shared/stores/samples-store.ts';
+import { beatsOf, detectorOf, sampledAtMsOf, suspicionOf } from '../../shared/stores/samples-store.ts';
+import { missedBeats } from './beat-scale.ts';
 
 type Deadline = {
   threshold: number;
@@ -59,12 +60,26 @@ export function parametersOf({ role }: Pick<NodeSnapshot, 'role'>): DetectorPara
 }
 
 /**
- * Returns a node's deadlines as of its monitor's last sample, or undefined if there is none. The sample's age is not
- * silence: a busy or idle window gets samples seconds late, and with them the heartbeats that arrived meanwhile.
+ * Returns a node's deadlines as of its monitor's last sample, or undefined if there is none or the node is dead. The
+ * sample's age is not silence: a busy or idle window gets samples seconds late, with the heartbeats of that time.
  */
-export function latestCountdown(node: Pick<NodeSnapshot, 'node' | 'role'>) {
+export function latestCountdown(node: Pick<NodeSnapshot, 'node' | 'role' | 'state'>): Countdown | undefined {
   const suspicion = suspicionOf(node.node);
   const parameters = parametersOf(node);
-  if (suspicion === undefined || parameters === undefined) return undefined;
-  return { ...countdownOf(suspicion, parameters), everyMs: parameters.heartbeatIntervalMs };
+  if (suspicion === undefined || parameters === undefined || node.state === 'dead') return undefined;
+  return countdownOf(suspicion, parameters);
+}
+
+/** How many heartbeats a node has missed in the minute before its monitor's last sample; undefined if unknown. */
+export function missedBy(
+  node: Pick<NodeSnapshot, 'node' | 'role' | 'state' | 'sinceMs' | 'external'>,
+): number | undefined {
+  const monitor = monitorOf(node.role);
+  const nowMs = monitor === null ? undefined : sampledAtMsOf(monitor);
+  const intervalMs = parametersOf(node)?.heartbeatIntervalMs;
+  if (nowMs === undefined || intervalMs === undefined || node.external !== undefined) return undefined;
+  const beats = [...beatsOf(node.node)];
+  if (beats.length > 0) return missedBeats(beats, intervalMs, nowMs);
+  // Its last heartbeat is older than the history.
+  return node.state === 'dead' ? missedBeats([{ atMs: node.sinceMs, intervalMs }], intervalMs, nowMs) : undefined;
 }

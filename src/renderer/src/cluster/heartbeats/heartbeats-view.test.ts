@@ -2,9 +2,9 @@ import { describe, expect, test } from 'vitest';
 import { phi } from '#containers/cluster/algorithms/phi-accrual.ts';
 import type { MonitorEvent } from '#protocol/stream.ts';
 import type { JournalBody, JournalEvent } from '#core/shared/state/journal.ts';
-import { recordSample } from '../../shared/stores/samples-store.ts';
+import { recordSample, resetSamples } from '../../shared/stores/samples-store.ts';
 import { missedBeats, phiMax } from './beat-scale.ts';
-import { countdownOf, isOverdue, latestCountdown } from './countdown.ts';
+import { countdownOf, isOverdue, latestCountdown, missedBy } from './countdown.ts';
 import { gapHistogram } from './gap-histogram.ts';
 import { verdictsIn } from './verdicts.ts';
 
@@ -45,17 +45,17 @@ describe('histogram of heartbeat intervals', () => {
   test('is null without intervals', () => expect(gapHistogram([], 1_000, 200)).toBeNull());
 });
 
-test('missed heartbeats are counted in long intervals and in the current silence', () => {
-  const beat = (gapMs: number | null) => ({
-    node: 'w',
-    incarnation: 1,
-    seq: 1,
-    atMs: 0,
-    gapMs,
-    inFlight: 0,
-  });
-  expect(missedBeats([beat(null), beat(1_040), beat(3_960)], 1_000, 1_100)).toBe(3);
-  expect(missedBeats([], 1_000, 2_600)).toBe(2);
+describe('missed heartbeats', () => {
+  const every = (intervalMs: number, ...seconds: number[]) =>
+    seconds.map((second) => ({ atMs: second * 1_000, intervalMs }));
+
+  test.each([
+    ['in a gap', every(1_000, 0, 1.04, 5), 6.1, 3],
+    ['during a pause of 14 s', every(1_000, 0, 1), 15, 13],
+    ['of a node that has long been dead', every(1_000, 0), 600.6, 60],
+    ['not once the gap is a minute old', every(1_000, 0, ...Array.from({ length: 70 }, (_, at) => 15 + at)), 84, 0],
+    ['not after a longer interval', [...every(1_000, 0, 1), ...every(5_000, 6, 11), ...every(1_000, 16, 17)], 17, 0],
+  ])('are counted %s', (_, beats, nowS, missed) => expect(missedBeats(beats, 1_000, nowS * 1_000)).toBe(missed));
 });
 
 test.each([
@@ -64,10 +64,13 @@ test.each([
 ])('in a window that gets its samples late, %s', (_, lastBeatAgoMs, missed) => {
   const detector = { ...parameters, heartbeatIntervalMs: 1_000, windowSize: 100, sigmaMinMs: 200 };
   const empty = { atMs: 0, intervalMs: 250, beats: [], edges: [], latencies: [], traces: [], gauges: {} };
-  const sample = { ...empty, detector, suspicions: [{ ...suspicion, lastBeatAgoMs }] };
+  const beats = [{ node: 'worker-1', incarnation: 1, seq: 1, atMs: -lastBeatAgoMs, gapMs: null, inFlight: 0 }];
+  const sample = { ...empty, beats, detector, suspicions: [{ ...suspicion, lastBeatAgoMs }] };
+  resetSamples();
   recordSample({ monitor: 'master', receivedAtMs: 0, sample });
-  const { everyMs, silentMs, suspect } = latestCountdown({ node: 'worker-1', role: 'worker' }) ?? expect.unreachable();
-  expect(missedBeats([], everyMs, silentMs)).toBe(missed);
+  const node = { node: 'worker-1', role: 'worker', state: 'ready', sinceMs: 0 } as const;
+  const { suspect } = latestCountdown(node) ?? expect.unreachable();
+  expect(missedBy(node)).toBe(missed);
   expect(suspect.leftMs > 0).toBe(missed === 0);
 });
 

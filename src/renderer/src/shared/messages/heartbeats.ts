@@ -22,9 +22,9 @@ export const heartbeats = {
     'Tras matarlo, se queda caído en vez de reiniciarse.',
   ],
   'hint.missed': [
-    'Heartbeats that were expected in the last minutes but did not arrive.',
-    'Battements attendus ces dernières minutes qui ne sont pas arrivés.',
-    'Latidos esperados en los últimos minutos que no llegaron.',
+    'Heartbeats that were expected in the last minute but did not arrive.',
+    'Battements attendus dans la dernière minute qui ne sont pas arrivés.',
+    'Latidos esperados en el último minuto que no llegaron.',
   ],
   'hint.suspect-in': [
     'Without another heartbeat: time until φ suspect reaches its threshold and the node gets no new work.',

@@ -7,7 +7,7 @@ import {
   forEachEdge,
   resetSamples,
   currentBeatOf,
-  lastBeatOf,
+  lastBeatMsOf,
   rateOf,
   backfillBeats,
   recordSample,
@@ -56,14 +56,15 @@ test('the first sample only sets the baseline, but the first request on a new ed
 test('backfilled heartbeats precede live ones, without duplicates', () => {
   const beat: Beat = { node: 'worker-1', incarnation: 1, seq: 3, atMs: 3_000, gapMs: 1_000, inFlight: 0 };
   take('master', [], [beat]);
-  backfillBeats({ 'worker-1': [1_000, 2_000, 3_000], 'worker-2': [1_500] });
-  expect([...beatsOf('worker-1')]).toEqual([
+  const past = (...times: number[]) => times.map((atMs) => ({ atMs, intervalMs: 1_000 }));
+  backfillBeats({ 'worker-1': past(1_000, 2_000, 3_000), 'worker-2': past(1_500) });
+  expect([...beatsOf('worker-1')]).toMatchObject([
     { atMs: 1_000, gapMs: null },
     { atMs: 2_000, gapMs: 1_000 },
     { atMs: 3_000, gapMs: 1_000 },
   ]);
-  expect([...beatsOf('worker-2')]).toEqual([{ atMs: 1_500, gapMs: null }]);
-  expect(lastBeatOf('worker-1')).toEqual(beat);
+  expect([...beatsOf('worker-2')]).toEqual([{ atMs: 1_500, gapMs: null, intervalMs: 1_000 }]);
+  expect(['worker-1', 'worker-2'].map(lastBeatMsOf)).toEqual([3_000, 1_500]);
 });
 
 test('a dead or restarting node has no requests in flight', () => {

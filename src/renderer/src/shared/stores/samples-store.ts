@@ -15,7 +15,7 @@ import type {
 import type { Connection } from '#core/shared/services/traffic.ts';
 import type { NodeSnapshot } from '#core/shared/state/cluster-snapshot.ts';
 import type { NodeState } from '#core/shared/state/journal.ts';
-import type { NodeUsage, SamplePush } from '#contract/contract.ts';
+import type { NodeUsage, PastBeat, SamplePush } from '#contract/contract.ts';
 import { resetElastic, applyElasticSample } from './elastic-store.ts';
 import { onClock, windowNowMs } from './clock-store.ts';
 import { createOverallLatency } from './latency-history.ts';
@@ -30,7 +30,7 @@ const SUSPICIONS_KEPT = 240;
 const ANIMATED_AGE_MAX_MS = 1_000;
 
 /** A heartbeat's time and the gap since the previous one. `gapMs` is null for a node's first heartbeat. */
-export type BeatMark = Pick<Beat, 'atMs' | 'gapMs'>;
+export type BeatMark = PastBeat & Pick<Beat, 'gapMs'>;
 /**
  * A point in a node's history of suspicion levels (φ). `phiRoute` decides when the node becomes suspect and gets no new
  * work. `phiDead` decides when it is probed to confirm its death.
@@ -58,7 +58,7 @@ const emptyBuffers = () => ({
   samples: new Map<Monitor, MonitorSample>(),
   /** Each node's latest complete heartbeat. The history in `beats` holds only the plotted fields, to save memory. */
   lastBeats: new Map<string, Beat>(),
-  beats: new Map<string, NumberRing<'atMs' | 'gapMs'>>(),
+  beats: new Map<string, NumberRing<keyof BeatMark>>(),
   suspicions: new Map<string, { last: SuspicionAt; marks: NumberRing<keyof SuspicionMark> }>(),
   usages: new Map<string, { last: NodeUsage; marks: NumberRing<'cpuShare' | 'memoryBytes'> }>(),
   edges: new Map<Monitor, Edges>(),
@@ -69,21 +69,24 @@ const listeners = new Set<(push: SamplePush) => void>();
 const tickStore = createStore<{ tick: number }>(() => ({ tick: 0 }));
 let isDirty = false;
 
-function recordBeat(beat: Beat): void {
-  const marks = buffers.beats.get(beat.node) ?? new NumberRing(['atMs', 'gapMs'], BEATS_KEPT);
-  marks.push({ atMs: beat.atMs, gapMs: beat.gapMs ?? Number.NaN });
+const newBeatRing = () => new NumberRing(['atMs', 'gapMs', 'intervalMs'], BEATS_KEPT);
+
+function recordBeat(beat: Beat, intervalMs = Number.NaN): void {
+  const marks = buffers.beats.get(beat.node) ?? newBeatRing();
+  marks.push({ atMs: beat.atMs, gapMs: beat.gapMs ?? Number.NaN, intervalMs });
   buffers.beats.set(beat.node, marks);
   buffers.lastBeats.set(beat.node, beat);
 }
 
-/** Backfills heartbeat times from before the first live sample. Each node's times must be in order. */
-export function backfillBeats(past: Readonly<Record<string, readonly number[]>>): void {
-  for (const [node, times] of Object.entries(past)) {
+/** Backfills heartbeats from before the first live sample. Each node's must be in order. */
+export function backfillBeats(past: Readonly<Record<string, readonly PastBeat[]>>): void {
+  for (const [node, beats] of Object.entries(past)) {
     const live = [...(buffers.beats.get(node) ?? [])];
     const firstMs = live[0]?.atMs ?? Infinity;
-    const marks = new NumberRing(['atMs', 'gapMs'], BEATS_KEPT);
-    times.forEach((atMs, at) => {
-      if (atMs < firstMs) marks.push({ atMs, gapMs: atMs - (times[at - 1] ?? Number.NaN) });
+    const marks = newBeatRing();
+    beats.forEach(({ atMs, intervalMs }, at) => {
+      const gapMs = atMs - (beats[at - 1]?.atMs ?? Number.NaN);
+      if (atMs < firstMs) marks.push({ atMs, gapMs, intervalMs: intervalMs ?? Number.NaN });
     });
     for (const mark of live) marks.push(mark);
     buffers.beats.set(node, marks);
@@ -158,7 +161,7 @@ function isEventful({ sample }: SamplePush): boolean {
 export function recordSample(push: SamplePush): void {
   const { sample, receivedAtMs: arrivedAtMs } = push;
   if (isEventful(push)) markActive();
-  for (const beat of sample.beats) recordBeat(beat);
+  for (const beat of sample.beats) recordBeat(beat, sample.detector?.heartbeatIntervalMs);
   for (const suspicion of sample.suspicions) recordSuspicion({ ...suspicion, lastSeenMs: arrivedAtMs });
   if (push.connections) buffers.connections = push.connections;
   recordEdges(push);
@@ -195,19 +198,24 @@ export function onSample(listener: (push: SamplePush) => void): () => void {
 
 /** Yields a node's recent heartbeats, oldest first. */
 export function* beatsOf(node: string): Generator<BeatMark> {
-  for (const { atMs, gapMs } of buffers.beats.get(node) ?? [])
-    yield { atMs, gapMs: Number.isNaN(gapMs) ? null : gapMs };
+  const orNull = (value: number): number | null => (Number.isNaN(value) ? null : value);
+  for (const { atMs, gapMs, intervalMs } of buffers.beats.get(node) ?? [])
+    yield { atMs, gapMs: orNull(gapMs), intervalMs: orNull(intervalMs) };
 }
+/** When a node's last heartbeat arrived, even if that was before the window opened. */
+export const lastBeatMsOf = (node: string): number | undefined =>
+  buffers.lastBeats.get(node)?.atMs ?? [...beatsOf(node)].at(-1)?.atMs;
+/** The time of a monitor's latest sample, by its own clock. */
+export const sampledAtMsOf = (monitor: Monitor): number | undefined => buffers.samples.get(monitor)?.atMs;
 /** Recent history of the rate and p95 of all requests. */
 export const overallLatency = () => buffers.latency;
-export const lastBeatOf = (node: string): Beat | undefined => buffers.lastBeats.get(node);
 type OneNode = Pick<NodeSnapshot, 'node' | 'state'>;
 /**
  * Returns a node's latest heartbeat. Returns undefined while the node is dead or starting, because any stored heartbeat
  * is then stale.
  */
 export const currentBeatOf = ({ node, state }: OneNode): Beat | undefined =>
-  state === 'dead' || state === 'starting' ? undefined : lastBeatOf(node);
+  state === 'dead' || state === 'starting' ? undefined : buffers.lastBeats.get(node);
 export const suspicionOf = (node: string): SuspicionAt | undefined => buffers.suspicions.get(node)?.last;
 export const suspicionsOf = (node: string): Iterable<SuspicionMark> => buffers.suspicions.get(node)?.marks ?? [];
 /** Parameters of a monitor's failure detector. */

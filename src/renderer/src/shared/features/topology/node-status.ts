@@ -8,7 +8,7 @@ import { t } from '../../messages/i18n.ts';
 import { describeNodeFaults } from '../../parts/describe-fault.ts';
 import { displayStateOf } from '../../parts/display-state.ts';
 import { shardCountOf } from '../../parts/shard-counts.ts';
-import { allConnections, edgeOf, gaugeOf, lastBeatOf, usageOf } from '../../stores/samples-store.ts';
+import { allConnections, edgeOf, gaugeOf, lastBeatMsOf, usageOf } from '../../stores/samples-store.ts';
 import { formatClock } from '../../ui/format-clock.ts';
 import { rateText } from './edge-label.ts';
 
@@ -48,7 +48,7 @@ function noteOn(node: NodeSnapshot, snapshot: ClusterSnapshot, nowMs: number): S
     return { text: `${t(`cause.${tombstone.cause}`)} ${formatClock(tombstone.atMs)}`, tone: 'dead' };
   if (problem?.code === 'unhealthy') return warning(t('state.unhealthy'));
   if (state === 'suspect') {
-    const lastBeatMs = lastBeatOf(node.node)?.atMs;
+    const lastBeatMs = lastBeatMsOf(node.node);
     if (lastBeatMs === undefined) return warning(t('state.suspect'));
     return warning(t('topology.silent', { age: formatElapsed(nowMs - lastBeatMs) }));
   }
