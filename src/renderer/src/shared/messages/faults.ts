@@ -118,6 +118,7 @@ export const faults = {
   ],
   'event.fault-asked': ['{what}, by {by}', '{what}, par {by}', '{what}, por {by}'],
   'event.fault-measured': ['Measured: {text}', 'Mesuré : {text}', 'Medido: {text}'],
+  'faults.earlier': ['an earlier fault', 'une panne antérieure', 'un fallo anterior'],
   'event.fault-ended-healed': ['Healed: {fault}', 'Réparé : {fault}', 'Reparado: {fault}'],
   'event.fault-ended-expired': ['Expired: {fault}', 'Expiré : {fault}', 'Expirado: {fault}'],
   'event.fault-ended-done': ['Done: {fault}', 'Fait : {fault}', 'Hecho: {fault}'],

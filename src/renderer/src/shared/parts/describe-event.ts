@@ -25,6 +25,7 @@ export const TONE_COLOURS: Record<Tone, Colour> = {
 };
 export type EventText = { text: string; node: string | null; request: string | null; tone: Tone };
 
+type EventBody = Pick<JournalEvent, 'body'>;
 type EventKey<Key = MessageKey> = Key extends `event.${infer Name}` ? Name : never;
 type EventDescriber = (tone: Tone, key: EventKey, values?: MessageValues, node?: string | null) => EventText;
 
@@ -57,12 +58,12 @@ const describerOf =
 
 /**
  * Describes a journal event as text. Returns null for events that are not shown to users, such as periodic monitor
- * snapshots.
+ * snapshots. The end of a fault names the fault only if its start is among the `related` events.
  */
-export function describeEvent({ body }: Pick<JournalEvent, 'body'>): EventText | null {
+export function describeEvent({ body }: EventBody, related: readonly EventBody[] = []): EventText | null {
   if (body.type === 'monitor-event')
     return describeMember(body.event) ?? describeStore(body.event) ?? describeRetry(body.event);
-  return describeCluster(body) ?? describeFaults(body) ?? describeNode(body) ?? describeLeadership(body);
+  return describeCluster(body) ?? describeFaults(body, related) ?? describeNode(body) ?? describeLeadership(body);
 }
 
 function describeCluster(body: JournalBody): EventText | null {
@@ -113,7 +114,12 @@ function describeCluster(body: JournalBody): EventText | null {
   }
 }
 
-function describeFaults(body: JournalBody): EventText | null {
+function nameOfFault(fault: string, related: readonly EventBody[]): string {
+  const start = related.find(({ body }) => body.type === 'fault-asked' && body.fault === fault)?.body;
+  return start?.type === 'fault-asked' ? describeFault(start.spec) : t('faults.earlier');
+}
+
+function describeFaults(body: JournalBody, related: readonly EventBody[]): EventText | null {
   const describe = describerOf(body);
   switch (body.type) {
     case 'fault-asked':
@@ -125,7 +131,10 @@ function describeFaults(body: JournalBody): EventText | null {
       // Show no end event for instant faults such as a kill, which end with reason `done`. The affected node's events
       // already describe them.
       if (body.reason === 'done') return null;
-      return describe(body.reason === 'failed' ? 'error' : 'ok', `fault-ended-${body.reason}`, { why: body.why ?? '' });
+      return describe(body.reason === 'failed' ? 'error' : 'ok', `fault-ended-${body.reason}`, {
+        fault: nameOfFault(body.fault, related),
+        why: body.why ?? '',
+      });
     case 'faults-proved':
       return { ...describeCleanupCheck(body), node: null, request: null };
     default:

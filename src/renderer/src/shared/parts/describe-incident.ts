@@ -79,16 +79,17 @@ export function timelineMarks(events: readonly JournalEvent[]): { atMs: number; 
   return incidentsOf(events).flatMap((incident) => {
     const line = describeIncident(incident);
     if (line === null) return [];
-    const keyEvents = describeEvents(incident.events.slice(1).filter((event) => MARKED.has(payloadOf(event).type)));
+    const marked = incident.events.slice(1).filter((event) => MARKED.has(payloadOf(event).type));
+    const keyEvents = describeEvents(marked, incident.events);
     return [line, ...keyEvents.map(({ event, description }) => ({ atMs: event.atMs, description }))];
   });
 }
 
 type DescribedEvent = { event: JournalEvent; description: EventText };
 
-function describeEvents(events: readonly JournalEvent[]): DescribedEvent[] {
+function describeEvents(events: readonly JournalEvent[], related = events): DescribedEvent[] {
   return events.flatMap((event) => {
-    const description = describeEvent(event);
+    const description = describeEvent(event, related);
     return description === null ? [] : [{ event, description }];
   });
 }

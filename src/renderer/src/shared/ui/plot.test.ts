@@ -19,3 +19,7 @@ test('labels of close markers are shortened or left out, and never overlap', () 
     'start: worker-1 was killed',
   ]);
 });
+
+test('a label is never cut inside a word', () => {
+  expect(labelsAt(1, 5, 9)).toEqual(['start: worker-1 was killed']);
+});

@@ -58,9 +58,15 @@ const LABEL_CHARACTER_PX = 7.2;
 
 export type MarkLabel = { x: number; text: string; anchor: 'start' | 'end'; colour: Colour };
 
+/** The first words of `label` and an ellipsis, in at most `length` characters; null if not even one word fits. */
+function firstWords(label: string, length: number): string | null {
+  const end = label.lastIndexOf(' ', length - 1);
+  return end <= 0 ? null : `${label.slice(0, end).replace(/[\s:,·]+$/, '')}…`;
+}
+
 /**
  * Places the labels of markers, given in time order, on one line without overlap. A label starts at its marker, or ends
- * there if that side has more room for it, and is shortened to fit.
+ * there if that side has more room for it, and loses whole words to fit.
  */
 export function markLabels(marks: readonly PlotMark[], width: number, span: PlotRange): MarkLabel[] {
   const labelled = marks.filter(({ second, label }) => label !== undefined && second >= span.from && second <= span.to);
@@ -72,8 +78,8 @@ export function markLabels(marks: readonly PlotMark[], width: number, span: Plot
     const [left, right] = [charactersIn(x - takenToX), charactersIn((xs[at + 1] ?? width) - x)];
     const anchor = right >= Math.min(label.length, left) ? 'start' : 'end';
     const room = anchor === 'start' ? right : left;
-    const text = label.length <= room ? label : `${label.slice(0, room - 1).trimEnd()}…`;
-    if (room < 3) return [];
+    const text = label.length <= room ? label : firstWords(label, room);
+    if (text === null) return [];
     takenToX = anchor === 'start' ? x + text.length * LABEL_CHARACTER_PX : x;
     return { x, text, anchor, colour };
   });
