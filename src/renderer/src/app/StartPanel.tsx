@@ -1,13 +1,14 @@
 /** Start screen, shown when nothing is running: start a cluster, open a project or play a recording. */
 import { Button, NumberInput, Progress, Select } from '@mantine/core';
 import { IconMovie, IconTerminal2, IconTopologyStar3 } from 'virtual:icons';
-import { useEffect, useState, type ReactNode } from 'react';
-import type { Preflight } from '#contract/contract.ts';
+import { useState, type ReactNode } from 'react';
 import { CLUSTER_NAME, DATANODES_MAX, ENGINES, WORKERS_MAX } from '#contract/names.ts';
 import { DEFAULT_NODES } from '#core/shared/doctor/preflight.ts';
 import { formatBytes } from '#core/shared/format.ts';
 import { COURSES, PRESETS, type Course } from '#core/cluster/course/courses.ts';
-import { callPanel, describeLeftovers, startCluster } from '../shared/actions.ts';
+import { describeLeftovers, startCluster } from '../shared/actions.ts';
+import { getClient } from '../shared/bridge.ts';
+import { useFetched } from '../shared/parts/use-fetched.ts';
 import { t } from '../cluster/messages/i18n.ts';
 import { playBundled, playFile } from '../shared/player/playback.ts';
 import { openPage, useNavigation } from '../shared/stores/navigation-store.ts';
@@ -104,9 +105,12 @@ function Card({ icon: CardIcon, title, text, children }: CardProps) {
   );
 }
 
+/** The host's memory and the suggested cluster size. */
+const examineMachine = () => getClient().call('host.preflight', undefined);
+
 function NewCluster() {
   const [engine, setEngine] = useState<Engine>('auto');
-  const machine = useMachine();
+  const machine = useFetched(examineMachine).value;
   const [typedCounts, setCounts] = useState<Counts | null>(null);
   const counts = typedCounts ?? machine?.offer ?? DEFAULT_NODES;
   const [name, setName] = useState('');
@@ -152,13 +156,6 @@ function NewCluster() {
       </div>
     </form>
   );
-}
-
-/** Returns the host's memory and the suggested cluster size, or undefined until the preflight check has finished. */
-function useMachine(): Preflight | undefined {
-  const [preflight, setPreflight] = useState<Preflight>();
-  useEffect(() => fireAndForget(callPanel('host.preflight', undefined).then(setPreflight)), []);
-  return preflight;
 }
 
 /** Start buttons for the five course presets. */

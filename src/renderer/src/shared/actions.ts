@@ -81,13 +81,32 @@ export async function stopCluster(keepAs: string | null): Promise<void> {
   clearSelection();
 }
 
-/** Opens a project and switches to the topology page to show its startup. */
-export async function openProject(request: OpenProjectInput): Promise<boolean> {
-  clearSelection();
-  openPage('topology');
+/** `onAccepted`: the project was found, and is starting. `onRejected`: it was not, and nothing has changed. */
+type OpenListener = { onAccepted?(): void; onRejected?(error: OrreryError): void };
+
+/** Opens a project and, once it is found, switches to the topology page to show its startup. */
+export async function openProject(request: OpenProjectInput, listener: OpenListener = {}): Promise<boolean> {
   // Remember the path, so that the start screen offers it again after the project is closed.
-  if ('path' in request) navigationStore.setState({ offer: { path: request.path, from: 'person' } });
-  return (await startProject(request)) === true;
+  const offer = 'path' in request && { offer: { path: request.path, from: 'person' as const } };
+  let isAccepted = false;
+  const accept = (): void => {
+    if (isAccepted) return;
+    isAccepted = true;
+    listener.onAccepted?.();
+    if (offer) navigationStore.setState(offer);
+    clearSelection();
+    openPage('topology');
+  };
+  const unsubscribe = clusterStore.subscribe(({ snapshot, progress }, before) => {
+    const hasComposeOutput = progress?.step === 'opening' && progress.text !== undefined;
+    if (hasComposeOutput || snapshot.run !== before.snapshot.run) accept();
+  });
+  const isOpen = await startProject(request, (error) => {
+    if (isAccepted || listener.onRejected === undefined) throw error;
+    listener.onRejected(error);
+  }).finally(unsubscribe);
+  if (isOpen) accept();
+  return isOpen === true;
 }
 
 function showChanges(changes: ProjectChanges): void {
@@ -100,11 +119,19 @@ function showChanges(changes: ProjectChanges): void {
   });
 }
 
+function rethrow(error: OrreryError): never {
+  throw error;
+}
+
 /**
- * Opens or updates a project, or starts the open one if `request` is null. A failure is shown as a notification, unless
- * the topology page already displays it. A project that fails to start stays open. Resolves with true on success.
+ * Opens or updates a project, or starts the open one if `request` is null. A failure that the topology page does not
+ * display goes to `onFailure`, whose errors become a notification. A project that fails to start stays open. Resolves
+ * with true on success.
  */
-export const startProject = (request: OpenProjectInput | null): Promise<boolean | undefined> =>
+export const startProject = (
+  request: OpenProjectInput | null,
+  onFailure: (error: OrreryError) => void = rethrow,
+): Promise<boolean | undefined> =>
   withErrorNotice(async () => {
     try {
       const client = getClient();
@@ -115,7 +142,8 @@ export const startProject = (request: OpenProjectInput | null): Promise<boolean 
       const { project, startFailure } = await getClient().call('cluster.picture', undefined);
       const isFailureVisible =
         project !== null && startFailure !== null && navigationStore.getState().page === 'topology';
-      if (!isFailureVisible && toOrreryError(error).code !== 'compose-cancelled') throw error;
+      if (!isFailureVisible && toOrreryError(error).code !== 'compose-cancelled')
+        onFailure(toOrreryError(error, 'Orrery'));
       return false;
     }
   });

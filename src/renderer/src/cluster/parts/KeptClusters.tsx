@@ -1,30 +1,29 @@
 /** Lists stopped clusters with retained data, to restart or delete them. */
 import { Button, Group, Text } from '@mantine/core';
-import { useEffect, useState } from 'react';
+import { useState } from 'react';
 import type { KeptCluster } from '#contract/contract.ts';
 import { formatBytes } from '#core/shared/format.ts';
 import { callPanel, startCluster } from '../../shared/actions.ts';
+import { getClient } from '../../shared/bridge.ts';
 import { t } from '../messages/i18n.ts';
 import { fireAndForget } from '../../shared/event-handlers.ts';
-import { useCluster } from '../../shared/stores/cluster-store.ts';
+import { useFetched } from '../../shared/parts/use-fetched.ts';
 import { Dialog } from '../../shared/ui/layout.tsx';
 import { Table } from '../../shared/ui/Table.tsx';
 
+const listKept = () => getClient().call('cluster.kept', undefined);
+/** Separate from the list, because Docker can take seconds to compute sizes. */
+const listSizes = () => getClient().call('cluster.kept-sizes', undefined);
+
 export function KeptClusters() {
-  const left = useCluster((snapshot) => snapshot.left);
-  const [clusters = [], setClusters] = useState<KeptCluster[]>();
-  const [sizes = {}, setSizes] = useState<Record<string, number | null>>();
+  const { value: clusters = [], refresh } = useFetched(listKept);
+  const { value: sizes = {} } = useFetched(clusters.length > 0 ? listSizes : null);
   const [deleting, setDeleting] = useState<string | null>(null);
-  // Reload the list whenever a cluster stops, which is when `left` (its leftover resources) changes. Sizes are fetched
-  // separately, because Docker can take seconds to compute them.
-  useEffect(() => {
-    fireAndForget(callPanel('cluster.kept', undefined).then(setClusters));
-    fireAndForget(callPanel('cluster.kept-sizes', undefined).then(setSizes));
-  }, [left]);
+  // Volumes cannot be restored, so this deletion has a confirmation instead of an undo.
   const remove = async (name: string): Promise<void> => {
     setDeleting(null);
     await callPanel('cluster.delete-kept', { name });
-    setClusters(await callPanel('cluster.kept', undefined));
+    refresh();
   };
   if (clusters.length === 0) return null;
   return (

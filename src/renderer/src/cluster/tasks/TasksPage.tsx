@@ -1,8 +1,7 @@
 /** Tasks page: the calculator, the task list with each task's history, and fruit orders. */
 import { Button, Group } from '@mantine/core';
 import { useDebouncedValue } from '@mantine/hooks';
-import { useEffect, useState } from 'react';
-import { toOrreryError } from '#protocol/errors.ts';
+import { useCallback, useState } from 'react';
 import type { RedriveResponse, TaskView } from '#protocol/tasks.ts';
 import { callPanel } from '../../shared/actions.ts';
 import { getClient } from '../../shared/bridge.ts';
@@ -10,14 +9,13 @@ import { describeFailure } from '../../shared/messages/describe-error.ts';
 import { t } from '../messages/i18n.ts';
 import { CalculatorBox } from '../parts/QuickActions.tsx';
 import { fireAndForget } from '../../shared/event-handlers.ts';
-import { useCalculation } from '../../shared/stores/requests-store.ts';
-import { repeat } from '../../shared/stores/idle-store.ts';
+import { useFetched } from '../../shared/parts/use-fetched.ts';
 import { Table } from '../../shared/ui/Table.tsx';
 import { Toggle } from '../../shared/ui/fields.tsx';
 import { Dialog, Page, Section } from '../../shared/ui/layout.tsx';
 import { OrderForm, Orders } from './Orders.tsx';
 import { TaskAttempts, TaskFilters, TaskTable } from './TaskTable.tsx';
-import { NO_FILTER, payloadText, queryOf, taskCriteria, type Filter } from './task-view.ts';
+import { NO_FILTER, payloadText, POLL_MS, queryOf, taskCriteria, type Filter } from './task-view.ts';
 
 export function TasksPage() {
   const [filter, setFilter] = useState(NO_FILTER);
@@ -70,8 +68,9 @@ type ListProps = {
 };
 
 function TaskList({ filter, onFilter, chosen, onChoose, onRedrive }: ListProps) {
-  const { filter: loadedFilter, tasks, hasOlder, failed, live, setLive, older } = useTasks(filter);
-  const emptyText = filter === NO_FILTER ? t('tasks.none') : t('tasks.no-match');
+  const { results, error, live, setLive, older } = useTasks(filter);
+  const { tasks = [], hasOlder = false } = results ?? {};
+  const emptyText = results?.filter === NO_FILTER ? t('tasks.none') : t('tasks.no-match');
   return (
     <Section
       title={t('tasks.recent')}
@@ -84,12 +83,12 @@ function TaskList({ filter, onFilter, chosen, onChoose, onRedrive }: ListProps) 
       }
     >
       <TaskFilters filter={filter} onChange={onFilter} onRedrive={onRedrive} />
-      {failed !== null && (
+      {error !== null && (
         <p className="pad dim" role="status">
-          {failed}
+          {describeFailure(error).what}
         </p>
       )}
-      {loadedFilter !== null && tasks.length === 0 && <p className="pad dim">{emptyText}</p>}
+      {results !== undefined && tasks.length === 0 && <p className="pad dim">{emptyText}</p>}
       <TaskTable tasks={tasks} chosen={chosen} onChoose={onChoose} />
     </Section>
   );
@@ -97,56 +96,39 @@ function TaskList({ filter, onFilter, chosen, onChoose, onRedrive }: ListProps) 
 
 const FIRST_PAGE_SIZE = 200;
 const OLDER_PAGE_SIZE = 1_000;
-const REFRESH_MS = 1_000;
 const DEBOUNCE_MS = 200;
 
-/** `filter` is the filter that produced `tasks`; null until the first response. */
-type TaskResults = { filter: Filter | null; tasks: TaskView[]; hasOlder: boolean; failed: string | null };
-type Tasks = TaskResults & { live: boolean; setLive: (live: boolean) => void; older: () => Promise<void> };
+/** `filter` is the filter that produced `tasks`. */
+type TaskResults = { filter: Filter; tasks: TaskView[]; hasOlder: boolean };
 
 /** Polls the newest tasks that match the filter, and loads older pages on request. */
-function useTasks(typedFilter: Filter): Tasks {
+function useTasks(typedFilter: Filter) {
   const [filter] = useDebouncedValue(typedFilter, DEBOUNCE_MS);
-  const [results, setResults] = useState<TaskResults>({ filter: null, tasks: [], hasOlder: false, failed: null });
-  /** The filter for which live updates are paused. Changing the filter resumes them. */
-  const [pausedFilter, setPausedFilter] = useState<Filter | null>(null);
-  const live = pausedFilter !== filter;
-  // The effect below depends on `calculation`, so the list refreshes as soon as the calculator sends a task.
-  const calculation = useCalculation();
-  useEffect(() => {
-    if (!live) return;
-    let isActive = true;
-    const refresh = async (): Promise<void> => {
-      try {
-        const tasks = await getClient().call('tasks.search', queryOf(filter, null, FIRST_PAGE_SIZE));
-        if (isActive) setResults({ filter, tasks, hasOlder: tasks.length === FIRST_PAGE_SIZE, failed: null });
-      } catch (error) {
-        // Keep the last result visible, and show the error with it.
-        const { what } = describeFailure(toOrreryError(error, 'master'));
-        if (isActive) setResults((previous) => ({ ...previous, failed: what }));
-      }
-    };
-    fireAndForget(refresh());
-    const stop = repeat(() => fireAndForget(refresh()), REFRESH_MS);
-    return () => {
-      isActive = false;
-      stop();
-    };
-  }, [filter, live, calculation]);
+  /** The list while live updates are paused. Changing the filter resumes them. */
+  const [paused, setPaused] = useState<TaskResults | null>(null);
+  const live = paused?.filter !== filter;
+  const search = useCallback(async (): Promise<TaskResults> => {
+    const tasks = await getClient().call('tasks.search', queryOf(filter, null, FIRST_PAGE_SIZE));
+    return { filter, tasks, hasOlder: tasks.length === FIRST_PAGE_SIZE };
+  }, [filter]);
+  const { value, error } = useFetched(live ? search : null, { pollMs: () => POLL_MS, keepsPrevious: true });
+  const results = live ? value : paused;
+  const pause = (): void => setPaused({ tasks: [], hasOlder: false, ...results, filter });
   /** Loads the next page of older tasks. Pauses live updates, since new tasks would leave a gap between pages. */
   const older = async (): Promise<void> => {
-    const last = results.tasks.at(-1);
+    const last = results?.tasks.at(-1);
     if (!last) return;
-    setPausedFilter(filter);
+    pause();
     const page = await callPanel('tasks.search', queryOf(filter, last.id, OLDER_PAGE_SIZE));
     if (!page) return;
-    setResults((previous) =>
-      previous.filter === filter && previous.tasks.at(-1)?.id === last.id
-        ? { ...previous, tasks: [...previous.tasks, ...page], hasOlder: page.length === OLDER_PAGE_SIZE }
+    setPaused((previous) =>
+      previous?.filter === filter && previous.tasks.at(-1)?.id === last.id
+        ? { filter, tasks: [...previous.tasks, ...page], hasOlder: page.length === OLDER_PAGE_SIZE }
         : previous,
     );
   };
-  return { ...results, live, setLive: (isLive) => setPausedFilter(isLive ? null : filter), older };
+  const setLive = (isLive: boolean): void => (isLive ? setPaused(null) : pause());
+  return { results, error: live ? error : null, live, setLive, older };
 }
 
 type PendingRedrive = { which: ReturnType<typeof taskCriteria>; preview: RedriveResponse };

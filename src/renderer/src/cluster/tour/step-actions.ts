@@ -2,7 +2,7 @@
 import { killNodes, spawnNodes, startDemoLoad, withErrorNotice } from '../../shared/actions.ts';
 import { getClient } from '../../shared/bridge.ts';
 import { healFaults, partition } from '../../shared/fault-actions.ts';
-import { clusterStore, readyNodes } from '../../shared/stores/cluster-store.ts';
+import { clusterStore, readyNodes, untilSnapshot } from '../../shared/stores/cluster-store.ts';
 import { openPage, showTab } from '../../shared/stores/navigation-store.ts';
 import { rateOf } from '../../shared/stores/samples-store.ts';
 import { selectNodes } from '../../shared/stores/selection-store.ts';
@@ -63,22 +63,8 @@ async function killDatanode(node: string | undefined, signal: AbortSignal): Prom
 
   const toAdd = datanodesToAdd(clusterStore.getState().snapshot, node);
   if (toAdd > 0) await spawnNodes('datanode', toAdd);
-  await untilReadyForRepair(node, signal);
+  await untilSnapshot((snapshot) => isReadyForRepair(snapshot, node), signal);
   if (signal.aborted) return;
   // The stream yields once the records are stored, and then stays open until `signal` aborts.
   for await (const _ of getClient().stream('demo.records', { count: SAMPLE_RECORDS }, signal)) await kill(node);
-}
-
-/** Resolves when the cluster could re-replicate every shard after losing `node`, or when `signal` aborts. */
-function untilReadyForRepair(node: string, signal: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    const check = (): void => {
-      if (!signal.aborted && !isReadyForRepair(clusterStore.getState().snapshot, node)) return;
-      unsubscribe();
-      resolve();
-    };
-    const unsubscribe = clusterStore.subscribe(check);
-    signal.addEventListener('abort', check, { once: true });
-    check();
-  });
 }

@@ -1,11 +1,13 @@
 /** Form that opens a Compose project by folder, or from the projects that already have containers. */
 import { Autocomplete, Button } from '@mantine/core';
-import { useEffect, useState } from 'react';
+import { useState } from 'react';
 import type { DiscoveredProject } from '#contract/contract.ts';
 import { t } from '../messages/i18n.ts';
 import { fireAndForget, onFormSubmit } from '../../shared/event-handlers.ts';
 import { getClient, hasDesktop } from '../../shared/bridge.ts';
 import { callPanel, openProject } from '../../shared/actions.ts';
+import { failureText } from '../../shared/messages/describe-error.ts';
+import { useFetched } from '../../shared/parts/use-fetched.ts';
 import { useCluster, useHasCluster } from '../../shared/stores/cluster-store.ts';
 import { TextBox } from '../../shared/ui/fields.tsx';
 import { EXAMPLE_TESTS, openExampleTest, type ExampleTest } from '../resilience/setup/example.ts';
@@ -13,6 +15,7 @@ import { EXAMPLE_TESTS, openExampleTest, type ExampleTest } from '../resilience/
 type OpenProjectProps = {
   /** Initial value of the path input. */
   path?: string;
+  /** Called once the project has been found. Until then, the form shows a failure itself. */
   onOpen?: () => void;
   /** Called once the project runs. Until then, Topology shows its start. */
   onOpened?: () => void;
@@ -21,11 +24,17 @@ type OpenProjectProps = {
 /** Props of a button that looks like a link. */
 const LINK = { variant: 'subtle', px: 4 };
 
+const listExamples = () => getClient().call('projects.examples', undefined);
+/** Without Docker there is no project to list, which is not an error. */
+const listProjects = () =>
+  getClient()
+    .call('projects.list', undefined)
+    .catch((): DiscoveredProject[] => []);
+
 type ExamplesProps = { isDisabled: boolean; onChoose(folder: string): void; onTest(example: ExampleTest): void };
 
 function Examples({ isDisabled, onChoose, onTest }: ExamplesProps) {
-  const [names = [], setNames] = useState<string[]>();
-  useEffect(() => fireAndForget(callPanel('projects.examples', undefined).then(setNames)), []);
+  const { value: names = [] } = useFetched(listExamples);
   const choose = (name: string): void =>
     fireAndForget(callPanel('projects.example-folder', { name }).then((folder) => folder && onChoose(folder)));
   if (names.length === 0) return null;
@@ -52,23 +61,23 @@ function Examples({ isDisabled, onChoose, onTest }: ExamplesProps) {
 }
 
 export function OpenProject({ path: initialPath = '', onOpen = () => undefined, onOpened }: OpenProjectProps) {
-  const phase = useCluster((snapshot) => snapshot.phase);
   const [path, setPath] = useState(initialPath);
-  const [projects, setProjects] = useState<DiscoveredProject[]>([]);
+  const { value: projects = [] } = useFetched(listProjects);
   const [profiles, setProfiles] = useState('');
   const [busy, setBusy] = useState(false);
-  useEffect(() => {
-    // If the call fails, as when Docker is unavailable, show an empty list instead of an error.
-    const none = (): DiscoveredProject[] => [];
-    fireAndForget(getClient().call('projects.list', undefined).catch(none).then(setProjects));
-  }, [phase]);
+  const [failure, setFailure] = useState<{ path: string; text: string } | null>(null);
   const begin = (opening: () => Promise<unknown>): void => {
     setBusy(true);
-    onOpen();
+    setFailure(null);
     fireAndForget(opening().finally(() => setBusy(false)));
   };
+  const onRejected = (error: unknown): void => setFailure({ path, text: failureText(error, 'Orrery') });
   const open = (request: Parameters<typeof openProject>[0]): void =>
-    begin(async () => (await openProject(request)) && onOpened?.());
+    begin(async () => (await openProject(request, { onAccepted: onOpen, onRejected })) && onOpened?.());
+  const test = (example: ExampleTest): void => {
+    onOpen();
+    begin(() => openExampleTest(example));
+  };
   const folders = [...new Set(projects.map(({ folder }) => folder).filter((folder) => folder !== null))];
   return (
     <>
@@ -82,6 +91,8 @@ export function OpenProject({ path: initialPath = '', onOpen = () => undefined, 
           placeholder="compose.yaml"
           value={path}
           onChange={setPath}
+          error={failure?.path === path && failure.text}
+          errorProps={{ role: 'alert' }}
           data={folders}
           openOnFocus={false}
           spellCheck={false}
@@ -102,11 +113,7 @@ export function OpenProject({ path: initialPath = '', onOpen = () => undefined, 
           )}
         </div>
       </form>
-      <Examples
-        isDisabled={busy}
-        onChoose={(folder) => open({ path: folder })}
-        onTest={(example) => begin(() => openExampleTest(example))}
-      />
+      <Examples isDisabled={busy} onChoose={(folder) => open({ path: folder })} onTest={test} />
       <RunningProjects projects={projects} isDisabled={busy} onChoose={(name) => open({ name })} />
     </>
   );

@@ -99,6 +99,11 @@ export const topology = {
     'Aucune sortie pour l’instant. Python met sa sortie en tampon, sauf avec -u ou PYTHONUNBUFFERED=1.',
     'Aún no hay salida. Python guarda su salida en un búfer salvo con -u o PYTHONUNBUFFERED=1.',
   ],
+  'logs.no-match': [
+    'No line contains “{filter}”.',
+    'Aucune ligne ne contient « {filter} ».',
+    'Ninguna línea contiene «{filter}».',
+  ],
   'logs.wrap': ['Wrap lines', 'Retour à la ligne', 'Ajustar líneas'],
   'logs.follow': ['Follow', 'Suivre', 'Seguir'],
   'logs.filter': ['Filter lines', 'Filtrer les lignes', 'Filtrar líneas'],

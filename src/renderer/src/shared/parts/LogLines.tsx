@@ -1,20 +1,17 @@
-/** Filterable log view for one or several nodes, newest line last, and the `useLogs` hook that streams the lines. */
+/** Filterable log view for one or several nodes, newest line last. */
 import { ActionIcon, Tooltip } from '@mantine/core';
 import { memo, useEffect, useMemo, useRef, useState, type CSSProperties, type ReactNode } from 'react';
 import { IconCopy } from 'virtual:icons';
-import { toOrreryError } from '#protocol/errors.ts';
-import type { LogPush } from '#contract/contract.ts';
 import { copyText } from '../actions.ts';
-import { getClient } from '../bridge.ts';
 import { t } from '../messages/i18n.ts';
 import { fireAndForget } from '../event-handlers.ts';
-import { createFrameBatcher } from '../stores/frame-batcher.ts';
 import { selectNodes } from '../stores/selection-store.ts';
 import { TextBox, Toggle } from '../ui/fields.tsx';
 import { formatClock } from '../ui/format-clock.ts';
 import styles from './logs.module.css';
 import { timestampPrefixLength, withoutPrefix } from './timestamp-prefix.ts';
 import { terminalLine, type Piece } from './terminal-text.ts';
+import type { LogLine } from './use-logs.ts';
 
 const LINES_SHOWN = 500;
 
@@ -90,6 +87,9 @@ export function LogLines({ label, lines, withNodes = false, controls, children }
           {shown.map((line) => (
             <LogRow key={line.id} line={line} withNode={withNodes} />
           ))}
+          {lines.length > 0 && shown.every(({ restarted }) => restarted) && filter.trim() !== '' && (
+            <div className="dim">{t('logs.no-match', { filter: filter.trim() })}</div>
+          )}
           {children}
         </div>
       </div>
@@ -136,54 +136,3 @@ const LogRow = memo(function OneLine({ line, withNode }: { line: ParsedLine; wit
     </div>
   );
 });
-
-const LINES_KEPT = 2_000;
-const TAIL_LINES = 200;
-
-type LogLine = LogPush & { id: number; node: string };
-/**
- * The log lines received so far. `ended` has an entry for each node whose log stream has closed: the error message, or
- * '' after a normal end.
- */
-type Logs = { lines: readonly LogLine[]; ended: Readonly<Record<string, string>> };
-
-const NONE: Logs = { lines: [], ended: {} };
-let lastId = 0;
-
-/** Merges a batch in timestamp order. Lines without a timestamp sort last, in arrival order. */
-function withLines(existing: readonly LogLine[], batch: readonly LogLine[]): LogLine[] {
-  const lines = [...existing, ...batch];
-  const timeOf = (line: LogLine | undefined): number => line?.atMs ?? Infinity;
-  const isUnordered = timeOf(existing.at(-1)) > timeOf(batch[0]);
-  if (isUnordered || batch.length > 1) lines.sort((a, b) => timeOf(a) - timeOf(b) || a.id - b.id);
-  return lines.slice(-LINES_KEPT);
-}
-
-/** Follows the logs of `nodes`, a space-separated list. */
-export function useLogs(nodes: string): Logs {
-  // `of` records which nodes these lines came from, so that stale lines are not returned after `nodes` changes.
-  const [state, setState] = useState<Logs & { of: string }>({ ...NONE, of: nodes });
-  useEffect(() => {
-    const controller = new AbortController();
-    const updateLogs = (next: (prev: Logs) => Logs): void => {
-      if (!controller.signal.aborted) setState((prev) => ({ ...next(prev.of === nodes ? prev : NONE), of: nodes }));
-    };
-    const add = createFrameBatcher<LogLine>((batch) =>
-      updateLogs((prev) => ({ ...prev, lines: withLines(prev.lines, batch) })),
-    );
-    const read = async (node: string): Promise<void> => {
-      const input = { node, tailLines: TAIL_LINES, follow: true };
-      let errorText = '';
-      try {
-        for await (const line of getClient().stream('nodes.logs', input, controller.signal))
-          add([{ ...line, node, id: (lastId += 1) }]);
-      } catch (error) {
-        errorText = toOrreryError(error).message;
-      }
-      updateLogs((prev) => ({ ...prev, ended: { ...prev.ended, [node]: errorText } }));
-    };
-    for (const node of nodes.split(' ').filter(Boolean)) read(node).catch(reportError);
-    return () => controller.abort();
-  }, [nodes]);
-  return state.of === nodes ? state : NONE;
-}

@@ -6,7 +6,7 @@ import { createStore } from 'zustand/vanilla';
 import type { ItemOf } from '#contract/contract.ts';
 import { isOver } from '#core/shared/load/load-run.ts';
 import { callPanel } from '../actions.ts';
-import { onSingleClick } from '../event-handlers.ts';
+import { fireAndForget } from '../event-handlers.ts';
 import { t } from '../messages/i18n.ts';
 import { addFeed, keepReading } from '../stores/feeds.ts';
 
@@ -40,7 +40,7 @@ follow('load', ({ head }) => head !== null && !isOver(head.state));
 export const useRunningTest = (): Test | undefined =>
   useStore(runningStore, (running) => TESTS.find((test) => running[test]));
 
-const stop = (test: Test) => onSingleClick(() => callPanel(`${test}.stop`, undefined));
+const stop = (test: Test) => () => fireAndForget(callPanel(`${test}.stop`, undefined));
 
 /** The tests whose page shows a stop button, once for each button. */
 const onPageStore = createStore<readonly Test[]>(() => []);

@@ -71,6 +71,21 @@ export function applyEvents(batch: readonly JournalEvent[]): void {
   clusterStore.setState({ snapshot: next, events: retained });
 }
 
+/** Resolves once the snapshot satisfies `isMet`, which may be at once, or when `signal` aborts. */
+export function untilSnapshot(isMet: (snapshot: ClusterSnapshot) => boolean, signal: AbortSignal): Promise<void> {
+  return new Promise((resolve) => {
+    const check = (): void => {
+      if (!signal.aborted && !isMet(clusterStore.getState().snapshot)) return;
+      unsubscribe();
+      signal.removeEventListener('abort', check);
+      resolve();
+    };
+    const unsubscribe = clusterStore.subscribe(check);
+    signal.addEventListener('abort', check);
+    check();
+  });
+}
+
 export function useCluster<T>(select: (snapshot: ClusterSnapshot) => T): T {
   return useStore(useContext(ClusterSource), (state) => select(state.snapshot));
 }

@@ -6,7 +6,8 @@ import { isHidden, isWindowIdle, onWake, IDLE_INTERVAL_MS } from './idle-store.t
 
 /** Minimum time between a response and the next fetch, so that a burst of events causes few fetches. */
 const GAP_MS = 400;
-const RETRY_MS = 1_000;
+/** The backoff after a server error doubles. A node that comes up is an event, which ends the wait. */
+const BACKOFF_MS = { first: 1_000, max: 16_000 };
 
 export type Freshness<T> = {
   /** Must not write to the journal itself, or it would never stop. */
@@ -28,6 +29,7 @@ export function keepFresh<T>({ fetch, onValue, onError, pollMs }: Freshness<T>):
   let gap: ReturnType<typeof setTimeout> | undefined;
   let poll: ReturnType<typeof setTimeout> | undefined;
   let isPolling = false;
+  let failures = 0;
 
   const invalidate = (): void => {
     isStale = true;
@@ -45,13 +47,16 @@ export function keepFresh<T>({ fetch, onValue, onError, pollMs }: Freshness<T>):
     if (delayMs !== null) poll = setTimeout(invalidate, isWindowIdle() ? Math.max(delayMs, IDLE_INTERVAL_MS) : delayMs);
   };
   const succeed = (value: T): number | null => {
+    failures = 0;
     onValue(value);
     return pollMs?.(value) ?? null;
   };
   const fail = (error: OrreryError): number | null => {
     onError?.(error);
     // A rejected request would be rejected again, until an event changes the cluster.
-    return error.status >= 500 ? RETRY_MS : null;
+    if (error.status < 500) return null;
+    failures += 1;
+    return Math.min(BACKOFF_MS.max, BACKOFF_MS.first * 2 ** (failures - 1));
   };
   function start(): void {
     clearTimeout(gap);
@@ -64,9 +69,13 @@ export function keepFresh<T>({ fetch, onValue, onError, pollMs }: Freshness<T>):
     );
   }
 
+  const onChange = (): void => {
+    failures = 0;
+    invalidate();
+  };
   const disposers = [
-    clusterStore.subscribe(({ snapshot }, before) => snapshot !== before.snapshot && invalidate()),
-    connectionStore.subscribe(({ connected }) => connected && invalidate()),
+    clusterStore.subscribe(({ snapshot }, before) => snapshot !== before.snapshot && onChange()),
+    connectionStore.subscribe(({ connected }) => connected && onChange()),
     onWake(() => (isStale || isPolling) && invalidate()),
   ];
   start();

@@ -11,7 +11,7 @@ import { degradeLink, slowDisks } from '../../fault-actions.ts';
 import { t } from '../../messages/i18n.ts';
 import { ActiveFaults } from '../../parts/ActiveFaults.tsx';
 import { faultsAffecting } from '../../parts/fault-marks.ts';
-import { onSingleClick, fireAndForget } from '../../event-handlers.ts';
+import { fireAndForget } from '../../event-handlers.ts';
 import { useIsLive } from '../../player/playback.ts';
 import { menuActionsFor, type ActionTarget } from '../../registry/menu-actions.ts';
 import { draftFault, useFaultDraft } from '../../stores/fault-draft-store.ts';
@@ -74,7 +74,7 @@ function ActionList({ target }: { target: ActionTarget }) {
               data-tour={`${action.id} ${role}`}
               aria-label={label}
               title={action.hint}
-              onClick={onSingleClick(() => action.perform())}
+              onClick={() => fireAndForget(action.perform())}
             >
               <strong className="row">
                 <action.icon size={16} /> {label}

@@ -9,18 +9,19 @@ import { callPanel } from '../../actions.ts';
 import { fixOfError } from '#core/shared/doctor/findings.ts';
 import { t } from '../../messages/i18n.ts';
 import { ActiveFaults } from '../../parts/ActiveFaults.tsx';
-import { LogLines, useLogs } from '../../parts/LogLines.tsx';
+import { LogLines } from '../../parts/LogLines.tsx';
+import { useLogs } from '../../parts/use-logs.ts';
 import { NodeIcon } from '../../parts/NodeIcon.tsx';
 import { faultsAffecting } from '../../parts/fault-marks.ts';
 import { hostName, displayStateOf, roleName } from '../../parts/display-state.ts';
-import { onSingleClick, fireAndForget, onFormSubmit } from '../../event-handlers.ts';
+import { fireAndForget, onFormSubmit } from '../../event-handlers.ts';
 import { Slots } from '../../parts/slots.ts';
 import { useIsLive } from '../../player/playback.ts';
 import { NODE_ACTIONS, availableActions } from '../../registry/node-actions.ts';
 import { useNowMs } from '../../stores/clock-store.ts';
 import { INSPECTOR_TABS, showTab, useNavigation } from '../../stores/navigation-store.ts';
 import { useCluster } from '../../stores/cluster-store.ts';
-import { currentBeatOf, lastBeatOf, usageOf, usagesOf, useSamplesTick } from '../../stores/samples-store.ts';
+import { currentBeatOf, lastBeatMsOf, usageOf, usagesOf, useSamplesTick } from '../../stores/samples-store.ts';
 import { selectNodes } from '../../stores/selection-store.ts';
 import { PropertyList, type Property } from '../../ui/PropertyList.tsx';
 import { Sparkline } from '../../ui/Sparkline.tsx';
@@ -210,7 +211,7 @@ function Usage({ node }: { node: NodeSnapshot }) {
 function NodeProperties({ node, nowMs }: { node: NodeSnapshot; nowMs: number }) {
   useSamplesTick();
   const { tombstone, host, readyTookMs } = node;
-  const beat = lastBeatOf(node.node);
+  const beatMs = lastBeatMsOf(node.node);
   const aliveBeat = currentBeatOf(node);
   // A `tombstone` records how a dead node ended. Entries that evaluate to false are not shown.
   const properties: Property[] = [
@@ -222,7 +223,7 @@ function NodeProperties({ node, nowMs }: { node: NodeSnapshot; nowMs: number }) 
 
     // Omit the startup time if it is unknown (0), as for a container that was already running when it was discovered.
     readyTookMs !== 0 && [t('field.ready-in'), formatMs(readyTookMs)],
-    beat !== undefined && [t('field.last-beat'), t('age.ago', { age: formatElapsed(nowMs - beat.atMs) })],
+    beatMs !== undefined && [t('field.last-beat'), t('age.ago', { age: formatElapsed(nowMs - beatMs) })],
     aliveBeat !== undefined && [t('field.in-flight'), String(aliveBeat.inFlight)],
     typeof aliveBeat?.eventLoopLagMs === 'number' && [
       t('field.lag'),
@@ -313,7 +314,7 @@ function KillOrRespawn({ nodes }: { nodes: readonly NodeSnapshot[] }) {
                 title={t(action.hint, { count: targets.length })}
                 leftSection={<action.icon size={15} aria-hidden="true" />}
                 data-tour={`${action.id} ${nodes[0]?.role ?? ''}`}
-                onClick={onSingleClick(() => action.perform(targets))}
+                onClick={() => fireAndForget(action.perform(targets))}
               >
                 {targets.length > 1 ? t('action.on-several', { action: label, count: targets.length }) : label}
               </Button>

@@ -2,7 +2,8 @@
 import { MultiSelect } from '@mantine/core';
 import { useState } from 'react';
 import { t } from '../../messages/i18n.ts';
-import { LogLines, useLogs } from '../../parts/LogLines.tsx';
+import { LogLines } from '../../parts/LogLines.tsx';
+import { useLogs } from '../../parts/use-logs.ts';
 import { useCluster } from '../../stores/cluster-store.ts';
 import { Page } from '../../ui/layout.tsx';
 
@@ -17,7 +18,7 @@ export function LogsPage() {
   const followed = (selected.length > 0 ? selected : allNodes).slice(0, NODES_MAX);
   const { lines, ended } = useLogs(followed.join(' '));
   // `ended` holds each closed stream's error message, or '' after a normal end.
-  const streamError = Object.values(ended).find((message) => message !== '');
+  const streamError = Object.values(ended).find(Boolean);
   return (
     <Page title={t('page.logs')} text={t('logs.text')}>
       <LogLines

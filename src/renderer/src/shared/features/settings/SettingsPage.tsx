@@ -4,8 +4,8 @@ import { useEffect, useState } from 'react';
 import { flushSync } from 'react-dom';
 import { useStore } from 'zustand';
 import { createStore } from 'zustand/vanilla';
-import type { HostInfo, UpdateState } from '#contract/contract.ts';
-import type { HostState, RemainingSwarmHost } from '#contract/inputs.ts';
+import type { UpdateState } from '#contract/contract.ts';
+import type { HostRequest, RemainingSwarmHost } from '#contract/inputs.ts';
 import { CLUSTER_NAME } from '#contract/names.ts';
 import type { MachineCheck } from '#core/shared/doctor/findings.ts';
 import { LANGUAGES, type Language } from '#core/shared/texts.ts';
@@ -18,6 +18,8 @@ import { fireAndForget, onFormSubmit } from '../../event-handlers.ts';
 import { usePlayback } from '../../player/playback.ts';
 import { useNowMs, windowNowMs } from '../../stores/clock-store.ts';
 import { MOTIONS, settingsStore, THEMES, useSettings } from '../../stores/settings-store.ts';
+import { deleteWithUndo } from '../../undo.ts';
+import { useFetched } from '../../parts/use-fetched.ts';
 import { PropertyList } from '../../ui/PropertyList.tsx';
 import { TextBox } from '../../ui/fields.tsx';
 import { Page, Section } from '../../ui/layout.tsx';
@@ -89,11 +91,10 @@ function Preferences() {
   );
 }
 
+const readHostInfo = () => getClient().call('host.info', undefined);
+
 function About() {
-  const [info, setInfo] = useState<HostInfo | null>(null);
-  useEffect(() => {
-    callPanel('host.info', undefined).then((fetched) => setInfo(fetched ?? null), reportError);
-  }, []);
+  const info = useFetched(readHostInfo).value;
   return (
     <Section title={t('settings.about')}>
       <PropertyList
@@ -229,44 +230,47 @@ function UpdateResult({
  * `checks` are the results of the last host check. `stays` lists removed hosts that must remain in the Docker Swarm,
  * because leaving would disconnect containers that are not Orrery's.
  */
-type HostsView = { hosts: HostState[]; checks: MachineCheck[]; stays: RemainingSwarmHost[] };
+type HostReport = { checks: MachineCheck[]; stays: RemainingSwarmHost[] };
 
-const listHosts = async (): Promise<HostsView> => ({
-  hosts: await getClient().call('hosts.list', undefined),
-  checks: [],
-  stays: [],
-});
+const NO_REPORT: HostReport = { checks: [], stays: [] };
+const listHosts = () => getClient().call('hosts.list', undefined);
 
 /** Additional Docker hosts: their status, and controls to check, add and remove them. */
 function Hosts() {
-  const [view, setView] = useState<HostsView | null>(null);
+  const { value: hosts, refresh } = useFetched(listHosts);
+  const [view, setView] = useState(NO_REPORT);
   const [isBusy, setBusy] = useState(false);
-  useEffect(() => {
-    // Ignore errors: without Docker there are no hosts, and the section stays hidden.
-    listHosts().then(setView, () => undefined);
-  }, []);
-  if (view === null) return null;
+  // Without Docker there are no hosts, and the section stays hidden.
+  if (hosts === undefined) return null;
   /**
    * Runs a host operation, then reloads the list. The buttons are disabled meanwhile, because adding a host is slow:
    * the host must first get the node image.
    */
-  const run = async (work: () => Promise<Partial<HostsView>>): Promise<void> => {
+  const run = async (work: () => Promise<Partial<HostReport>>): Promise<void> => {
     setBusy(true);
-    const fetched = await withErrorNotice(async () => {
-      const result = await work();
-      return { ...(await listHosts()), ...result };
-    });
-    if (fetched !== undefined) setView(fetched);
-    setBusy(false);
+    try {
+      setView({ ...NO_REPORT, ...(await work()) });
+    } finally {
+      refresh();
+      setBusy(false);
+    }
   };
-  const checkHost = (name: string) => run(async () => ({ checks: await getClient().call('hosts.examine', { name }) }));
-  const remove = (name: string) =>
-    run(async () => ({ stays: await getClient().call('hosts.remove', { name, isForced: false }) }));
+  const add = (request: HostRequest) => run(async () => ({ checks: await getClient().call('hosts.add', request) }));
+  const checkHost = (name: string) =>
+    withErrorNotice(() => run(async () => ({ checks: await getClient().call('hosts.examine', { name }) })));
+  const remove = ({ name, docker, address }: HostRequest) =>
+    deleteWithUndo({
+      name,
+      async remove() {
+        await run(async () => ({ stays: await getClient().call('hosts.remove', { name, isForced: false }) }));
+        return () => add({ name, docker, address });
+      },
+    });
   return (
     <Section title={t('hosts.title')}>
       <div className="pad stack">
         <p className="dim">{t('hosts.text')}</p>
-        {view.hosts.map(({ name, docker, trouble }) => (
+        {hosts.map(({ name, docker, address, trouble }) => (
           <div key={name} className="row between">
             <div>
               <span className="mono">{name}</span> <span className="dim">{docker}</span>
@@ -276,18 +280,13 @@ function Hosts() {
               <Button disabled={isBusy} onClick={() => fireAndForget(checkHost(name))}>
                 {t('hosts.examine')}
               </Button>
-              <Button disabled={isBusy} onClick={() => fireAndForget(remove(name))}>
+              <Button disabled={isBusy} onClick={() => fireAndForget(remove({ name, docker, address }))}>
                 {t('hosts.remove')}
               </Button>
             </div>
           </div>
         ))}
-        <AddHost
-          isBusy={isBusy}
-          onAdd={(request) =>
-            fireAndForget(run(async () => ({ checks: await getClient().call('hosts.add', request) })))
-          }
-        />
+        <AddHost isBusy={isBusy} onAdd={(request) => fireAndForget(withErrorNotice(() => add(request)))} />
         {view.stays.map(({ host, containers }) => (
           <p key={host}>{t('hosts.stays', { host: hostName(host), containers: containers.join(', ') })}</p>
         ))}

@@ -14,7 +14,7 @@ import {
   type NodeSnapshot,
 } from '#core/shared/state/cluster-snapshot.ts';
 import { respawnNodes } from '../../actions.ts';
-import { onSingleClick } from '../../event-handlers.ts';
+import { fireAndForget } from '../../event-handlers.ts';
 import { t } from '../../messages/i18n.ts';
 import { displayStateOf, roleName } from '../../parts/display-state.ts';
 import { NodeIcon } from '../../parts/NodeIcon.tsx';
@@ -143,7 +143,7 @@ function Actions({ node, canRespawn, canExplain }: { node: string; canRespawn: b
   return (
     <div className={styles['actions']}>
       {canRespawn && (
-        <button type="button" onClick={onSingleClick(() => respawnNodes([node]))}>
+        <button type="button" onClick={() => fireAndForget(respawnNodes([node]))}>
           {t('action.respawn')}
           <span className="visually-hidden"> {node}</span>
         </button>

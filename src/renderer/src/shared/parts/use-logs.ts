@@ -1,0 +1,100 @@
+/** Streams the logs of nodes, across their restarts. */
+import { useEffect, useState } from 'react';
+import { toOrreryError } from '#protocol/errors.ts';
+import type { LogPush } from '#contract/contract.ts';
+import type { ClusterSnapshot } from '#core/shared/state/cluster-snapshot.ts';
+import { getClient } from '../bridge.ts';
+import { describeFailure } from '../messages/describe-error.ts';
+import { clusterStore, untilSnapshot } from '../stores/cluster-store.ts';
+import { useConnection } from '../stores/connection-store.ts';
+import { createFrameBatcher } from '../stores/frame-batcher.ts';
+
+const LINES_KEPT = 2_000;
+const TAIL_LINES = 200;
+
+export type LogLine = LogPush & { id: number; node: string };
+/**
+ * The log lines received so far. `ended` has a text for each node whose log stream is closed: the error message, or ''
+ * after a normal end.
+ */
+type Logs = { lines: readonly LogLine[]; ended: Readonly<Record<string, string | undefined>> };
+
+const NONE: Logs = { lines: [], ended: {} };
+let lastId = 0;
+
+/** Merges a batch in timestamp order. Lines without a timestamp sort last, in arrival order. */
+function withLines(existing: readonly LogLine[], batch: readonly LogLine[]): LogLine[] {
+  const lines = [...existing, ...batch];
+  const timeOf = (line: LogLine | undefined): number => line?.atMs ?? Infinity;
+  const isUnordered = timeOf(existing.at(-1)) > timeOf(batch[0]);
+  if (isUnordered || batch.length > 1) lines.sort((a, b) => timeOf(a) - timeOf(b) || a.id - b.id);
+  return lines.slice(-LINES_KEPT);
+}
+
+/** When the node's current process was launched; null while it has none that Orrery can reach. */
+function launchOf(name: string, { nodes, engineLost }: ClusterSnapshot): number | null {
+  const node = nodes.find((other) => other.node === name);
+  const hasProcess = node?.engineState === 'running' || node?.engineState === 'paused';
+  return hasProcess && engineLost === null ? node.launchedAtMs : null;
+}
+
+type Listener = { onLine(line: LogPush): void; onEnded(reason: string | undefined): void };
+
+/** Reads a node's log, and opens it again whenever the node has a new process. */
+async function followLog(node: string, { onLine, onEnded }: Listener, signal: AbortSignal): Promise<void> {
+  let lastMs = -Infinity;
+  let launchedMs = launchOf(node, clusterStore.getState().snapshot);
+  while (!signal.aborted) {
+    // A reopened log may begin with lines that are already shown.
+    const shownUntilMs = lastMs;
+    try {
+      for await (const line of getClient().stream(
+        'nodes.logs',
+        { node, tailLines: TAIL_LINES, follow: true },
+        signal,
+      )) {
+        lastMs = Math.max(lastMs, line.atMs ?? lastMs);
+        if ((line.atMs ?? Infinity) > shownUntilMs) onLine(line);
+      }
+      onEnded('');
+    } catch (error) {
+      onEnded(describeFailure(toOrreryError(error)).what);
+    }
+    await untilSnapshot((snapshot) => {
+      const before = launchedMs;
+      launchedMs = launchOf(node, snapshot);
+      return launchedMs !== null && launchedMs !== before;
+    }, signal);
+    onEnded(undefined);
+    if (lastMs > -Infinity && (launchedMs ?? 0) > lastMs)
+      onLine({ atMs: launchedMs, stream: 'stdout', text: '', restarted: true });
+  }
+}
+
+/** Follows the logs of `nodes`, a space-separated list. */
+export function useLogs(nodes: string): Logs {
+  const { connected } = useConnection();
+  // `of` records which nodes these lines came from, so that stale lines are not returned after `nodes` changes.
+  const [state, setState] = useState<Logs & { of: string; reader?: AbortController }>({ ...NONE, of: nodes });
+  useEffect(() => {
+    // After a reconnection the streams start over, and so does the list.
+    if (!connected) return undefined;
+    const reader = new AbortController();
+    const update = (next: (previous: Logs) => Logs): void => {
+      if (reader.signal.aborted) return;
+      setState((previous) => ({ ...next(previous.reader === reader ? previous : NONE), of: nodes, reader }));
+    };
+    const add = createFrameBatcher<LogLine>((batch) =>
+      update((logs) => ({ ...logs, lines: withLines(logs.lines, batch) })),
+    );
+    for (const node of nodes.split(' ').filter(Boolean)) {
+      const listener: Listener = {
+        onLine: (line) => add([{ ...line, node, id: (lastId += 1) }]),
+        onEnded: (reason) => update((logs) => ({ ...logs, ended: { ...logs.ended, [node]: reason } })),
+      };
+      followLog(node, listener, reader.signal).catch(reportError);
+    }
+    return () => reader.abort();
+  }, [nodes, connected]);
+  return state.of === nodes ? state : NONE;
+}
