@@ -173,6 +173,8 @@ export type MonitorEvent =
       judged?: PhiEvaluation;
       /** The number of tasks that a worker held. Absent for other nodes and in older journals. */
       inFlight?: number;
+      /** The number of tasks that timed out on a worker after its last heartbeat. Absent if none did. */
+      timedOut?: number;
     }
   /**
    * The worker `node` died or restarted. Its tasks were requeued, or failed if they cannot be retried. `followed` lists

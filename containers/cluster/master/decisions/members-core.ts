@@ -223,7 +223,8 @@ function depart(out: MasterOutbox, member: WorkerMember, reason: string, refundA
 
 function handleDeath(out: MasterOutbox, member: WorkerMember, verdict: MonitorEvent, reason: string): void {
   const inFlight = inFlightOf(out.state.queue, member.node);
-  out.publish(verdict.type === 'member-dead' ? { ...verdict, inFlight } : verdict);
+  const { timedOut } = member;
+  out.publish(verdict.type === 'member-dead' ? { ...verdict, inFlight, ...(timedOut > 0 && { timedOut }) } : verdict);
   reportLostLeases(out, member.node, () => releaseAll(out, member.node, reason));
   if (member.link === null) return;
   out.send(member, { t: 'dead', incarnation: member.incarnation, known: member.incarnation });

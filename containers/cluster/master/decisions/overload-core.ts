@@ -7,6 +7,7 @@ import { retryAfterS, waitOf } from '../balancing/balancing-state.ts';
 import type { MasterEffect } from './core-types.ts';
 import type { ErrorCode, ErrorDetails } from '../../../shared/protocol/errors.ts';
 import type { MasterOutbox } from './outbox.ts';
+import { noteTimeout } from './retry-tracking.ts';
 import { respondToAll, recordFinished, stopWaiting, deadlineExceeded } from './outcomes.ts';
 import { abandon } from '../queue/task-queue.ts';
 import { isRequest, type TaskRow } from '../queue/task-row.ts';
@@ -74,6 +75,7 @@ export function isPastDeadline(row: TaskRow, nowMs: number): boolean {
 
 /** Drops a task whose deadline has passed and fails all its waiters. */
 export function missDeadline(out: MasterOutbox, row: TaskRow): void {
+  if (row.lease !== null) noteTimeout(out, row.lease.worker);
   drop(out, row, 'deadline-exceeded', { ms: Math.round(out.nowMs - row.createdAtMs) });
 }
 

@@ -52,3 +52,17 @@ test('an idle worker loses no leases', () => {
   kill(rig);
   expect(rig.takeEvents()).toMatchObject([{ type: 'member-dead', inFlight: 0 }]);
 });
+
+test.each([
+  ['after', 1],
+  ['before', undefined],
+])('a request that timed out %s the last heartbeat of a dead worker counts as %s', (when, timedOut) => {
+  const rig = busyWorker(0);
+  rig.submit(1, {}, { wait: true, deadlineMs: 100 });
+  rig.nowMs += 100;
+  rig.feed({ kind: 'wait-ended', request: 1 });
+  if (when === 'before') rig.beat('worker-1', 2);
+  kill(rig);
+  const death = rig.takeEvents().find((event) => event.type === 'member-dead');
+  expect([death?.inFlight, death?.timedOut]).toEqual([0, timedOut]);
+});

@@ -16,6 +16,12 @@ const FOLLOWED_MAX = 30;
  */
 export type FollowedRetry = { row: TaskRow; node: string; reportedToken: LeaseToken };
 
+/** Notes that a task ran out of time on `worker`, which no longer holds it if it is then declared dead. */
+export function noteTimeout(out: MasterOutbox, worker: string): void {
+  const member = out.state.membership.members.get(worker);
+  if (member !== undefined) member.timedOut++;
+}
+
 /** Calls `endLeases`, then publishes which of the worker's tasks were requeued or failed as a result. */
 export function reportLostLeases(out: MasterOutbox, node: string, endLeases: () => void): void {
   const { queue, followedRetries } = out.state;

@@ -22,6 +22,7 @@ import {
 } from './outcomes.ts';
 import { isPastDeadline, missDeadline, expireRequest, shedOnArrival, rejectExpired } from './overload-core.ts';
 import { retryAtMs, recordWorkerOutcome, requeueElsewhere } from './retry-core.ts';
+import { noteTimeout } from './retry-tracking.ts';
 import { abandon, asyncBacklogOf, addTask, complete, depth, findLease, inFlightOf } from '../queue/task-queue.ts';
 import { classOf } from '../scaling/service-by-load.ts';
 import { completeTakeOver, recordServiceTime } from '../scaling/state.ts';
@@ -159,7 +160,9 @@ export function onResults(out: MasterOutbox, { node, link, reply, results }: Mas
 export function expireLeases(out: MasterOutbox): void {
   for (const rows of out.state.queue.leased.values()) {
     for (const row of rows.values()) {
-      if (row.lease !== null && row.lease.untilMs <= out.nowMs) loseLease(out, row, 'its lease ran out');
+      if (row.lease === null || row.lease.untilMs > out.nowMs) continue;
+      noteTimeout(out, row.lease.worker);
+      loseLease(out, row, 'its lease ran out');
     }
   }
 }

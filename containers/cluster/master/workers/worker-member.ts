@@ -27,6 +27,8 @@ export type WorkerMember = MonitoredNode & {
   drainUntilMs: number | null;
   /** Number of the worker's connection; null while it is disconnected. */
   link: number | null;
+  /** Tasks that ran out of time on this worker since its last heartbeat. */
+  timedOut: number;
   /** The balancer's statistics for this worker. */
   record: WorkerRecord;
 };
@@ -50,6 +52,7 @@ export function createWorker(
     standby,
     drainUntilMs: null,
     link,
+    timedOut: 0,
     record: new WorkerRecord(nowMs),
   };
 }
@@ -66,6 +69,7 @@ export function beat(
 ): { gapMs: number | null; event: MonitorEvent | null } | null {
   const recorded = takeHeartbeat(member, heartbeat, nowMs, phi);
   if (recorded === null) return null;
+  member.timedOut = 0;
   const { node, incarnation, health, standby } = member;
   // A heartbeat does not end the `joining` state of a standby worker. Only the end of its warm-up does.
   const isTransition = health === 'suspect' || (health === 'joining' && !standby);

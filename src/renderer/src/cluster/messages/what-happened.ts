@@ -41,6 +41,7 @@ export const whatHappened = {
   'outage.label.transfer': ['transfer', 'transfert', 'datos'],
   'outage.label.acknowledgement': ['in sync', 'à jour', 'al día'],
   'outage.label.no-tasks': ['no tasks', 'sans tâche', 'sin tareas'],
+  'outage.label.timeout': ['timeout', 'expiration', 'vencimiento'],
   'outage.label.requeue': ['requeue', 'en file', 'a la cola'],
   'outage.label.failed': ['failed', 'échec', 'fallo'],
   'outage.label.task': ['task', 'tâche', 'tarea'],
@@ -161,10 +162,20 @@ export const whatHappened = {
     '{records, plural, one {# enregistrement} other {# enregistrements}}, {bytes}, en {took}.',
     '{records, plural, one {# registro} other {# registros}}, {bytes}, en {took}.',
   ],
+  'outage.timed-out': [
+    '{count, plural, one {# task} other {# tasks}} had already timed out on {node}',
+    '{count, plural, one {# tâche avait} other {# tâches avaient}} déjà expiré sur {node}',
+    '{count, plural, one {# tarea ya había} other {# tareas ya habían}} agotado su tiempo en {node}',
+  ],
+  'outage.timed-out.why': [
+    'A deadline or lease ran out between the last heartbeat and the verdict.',
+    'Un délai ou un bail a expiré entre le dernier battement et le verdict.',
+    'Un plazo o una concesión venció entre el último latido y el veredicto.',
+  ],
   'outage.no-tasks': [
-    '{node} held no tasks, so nothing was retried',
-    '{node} n’avait aucune tâche : rien à reprendre',
-    '{node} no tenía tareas, así que no hubo reintentos',
+    '{node} held no tasks when it was declared dead',
+    '{node} n’avait aucune tâche quand il a été déclaré mort',
+    '{node} no tenía tareas cuando se le declaró muerto',
   ],
   'outage.dispatched': [
     'The {monitor} sent task {task} to {node}',

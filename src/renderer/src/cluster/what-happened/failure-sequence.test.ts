@@ -101,6 +101,21 @@ test('a paused worker: no exit report, times from the freeze, and the retry of i
   ]);
 });
 
+test.each([
+  [{ timedOut: 1 }, '1 task had already timed out on w1'],
+  [{}, 'w1 held no tasks when it was declared dead'],
+])('a paused worker that held no task at its death, with %j: %s', (timeouts, title) => {
+  const death = { node: 'w1', incarnation: 1, phi: 20, silentMs: 4_600, inFlight: 0, ...timeouts };
+  const entries: Entry[] = [
+    [10_004, { type: 'node-paused', node: 'w1', paused: true, atMs: 10_000 }],
+    master(14_500, { type: 'member-dead', cause: 'phi-and-probe', ...death }),
+  ];
+  expect(rowsOf(entries, 'w1').slice(-2)).toEqual([
+    '4500 master: The master declared w1 dead',
+    `4500 master: ${title}`,
+  ]);
+});
+
 test('an older journal, which did not record tasks, does not claim that there were none', () => {
   expect(rowsOf(killed('w1', 10_000, master), 'w1').at(-1)).toBe('50 master: The master declared w1 dead');
 });

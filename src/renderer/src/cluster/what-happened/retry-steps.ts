@@ -12,11 +12,12 @@ import { timesOf, type MonitoredFailure } from './failure-steps.ts';
 export function retrySteps(failure: MonitoredFailure): Step[] {
   const { node, monitor, events, ownEvents } = failure;
   const loss = ofType(events, 'leases-lost').find(({ payload }) => payload.node === node);
-  // The worker lost no task leases. If it was declared dead with no task in flight, add a "no tasks" note.
+  const [death] = ofType(ownEvents, 'member-dead');
+  const timeouts = death === undefined ? [] : timeoutSteps(death, monitor);
   if (loss === undefined) {
-    const death = ofType(ownEvents, 'member-dead').find(({ payload }) => payload.inFlight === 0);
+    if (death?.payload.inFlight !== 0 || timeouts.length > 0) return timeouts;
     const texts = { label: t('outage.label.no-tasks'), title: t('outage.no-tasks', { node }) };
-    return death === undefined ? [] : [{ ...timesOf(death), ...texts, kind: 'note', lane: monitor, tone: 'plain' }];
+    return [{ ...timesOf(death), ...texts, kind: 'note', lane: monitor, tone: 'plain' }];
   }
   const { requeued, failed } = loss.payload;
   const requeue: Step = {
@@ -28,7 +29,19 @@ export function retrySteps(failure: MonitoredFailure): Step[] {
     title: describeLostLeases(loss.payload),
     reason: t(failed > 0 ? 'outage.requeue.why-failed' : 'outage.requeue.why', { node }),
   };
-  return [requeue, ...followedTaskSteps(failure, loss)];
+  return [...timeouts, requeue, ...followedTaskSteps(failure, loss)];
+}
+
+/** The master reports timeouts only with its verdict, so they are drawn at that time. */
+function timeoutSteps(death: EventOf<'member-dead'>, monitor: string): Step[] {
+  const { node, timedOut: count } = death.payload;
+  if (count === undefined) return [];
+  const texts = {
+    label: t('outage.label.timeout'),
+    title: t('outage.timed-out', { node, count }),
+    reason: t('outage.timed-out.why'),
+  };
+  return [{ ...timesOf(death), ...texts, kind: 'note', lane: monitor, tone: 'error' }];
 }
 
 function followedTaskSteps({ node, monitor, events }: MonitoredFailure, loss: EventOf<'leases-lost'>): Step[] {
