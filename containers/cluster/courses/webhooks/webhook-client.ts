@@ -17,6 +17,8 @@ import { reachableUrl, readWebhookUrl } from './webhook-url.ts';
 const RESPONSE_TIMEOUT_MS = 5_000;
 /** Interval between health checks during registration. Many workers register before they start listening. */
 const HEALTH_POLL_MS = 250;
+/** Timers can fire this much early. */
+const TIMER_MARGIN_MS = 10;
 /** Maximum number of concurrent registrations. Each may hold a connection for 15 s. */
 const REGISTERING_MAX = 100;
 
@@ -108,8 +110,8 @@ export class WebhookClient {
   }
 
   #sendTask(assignment: WebhookAssignment): void {
-    // A failure after `dueMs` counts as a timeout. The 10 ms margin allows for timers that fire slightly early.
-    const dueMs = performance.now() + RESPONSE_TIMEOUT_MS - 10;
+    // A failure after `dueMs` counts as a timeout.
+    const dueMs = performance.now() + RESPONSE_TIMEOUT_MS - TIMER_MARGIN_MS;
     this.#call('POST', assignment.url, '/receive-task', assignment.task).then((response) => {
       const result = response.reached ? callResultOf(response) : { ...response, isLate: performance.now() >= dueMs };
       this.#service.dispatch({
@@ -161,13 +163,16 @@ export class WebhookClient {
    */
   async #awaitHealthy(url: string): Promise<WebhookCallResult> {
     const endsAtMs = performance.now() + RESPONSE_TIMEOUT_MS;
-    for (;;) {
-      const result = await this.#getHealth(url, Math.max(1, endsAtMs - performance.now()));
-      if (result.reached && result.status === 200) return result;
+    let result = await this.#getHealth(url);
+    while (!result.reached || result.status !== 200) {
+      await delay(Math.max(0, Math.min(HEALTH_POLL_MS, endsAtMs - performance.now())));
       const leftMs = endsAtMs - performance.now();
-      await delay(Math.max(0, Math.min(HEALTH_POLL_MS, leftMs)));
-      if (leftMs <= HEALTH_POLL_MS) return result;
+      if (leftMs < 1) break;
+      const next = await this.#getHealth(url, leftMs);
+      // A check that the deadline cut short says nothing about the worker.
+      if (next.reached || performance.now() < endsAtMs - TIMER_MARGIN_MS) result = next;
     }
+    return result;
   }
 
   async #getHealth(url: string, timeoutMs = RESPONSE_TIMEOUT_MS): Promise<WebhookCallResult> {

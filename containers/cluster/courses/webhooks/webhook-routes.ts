@@ -51,8 +51,8 @@ export function webhookRoutes(service: MasterService, webhooks: WebhookClient): 
       },
       async handle(request) {
         const read = () => readBody(request, completeTaskBody, COMPLETE_BYTES_MAX);
-        const { result } = await clients.read(request, { external: 'webhook', step: 'result' }, read);
         const task = request.params['id'] ?? '';
+        const { result } = await clients.read(request, { external: 'webhook', step: 'result', task }, read);
         await service.decide((out, requestId) => webhooks.workers.takeResult(out, requestId, task, result));
         return { status: 200, json: { message: 'Task completed' } };
       },

@@ -163,7 +163,8 @@ export class WebhookWorkers implements ExternalWorkers {
       return;
     }
     const reason = callResult.reached ? `it answered ${callResult.status} instead of 200` : callResult.reason;
-    noteStep(out, webhook, { step: 'task-sent', ok: false, task, reason });
+    const isUnreachable = !callResult.reached && callResult.isLate !== true;
+    noteStep(out, webhook, { step: 'task-sent', ok: false, task, reason, ...(isUnreachable && { code: 'silent' }) });
     // Keep the lease after a timeout, because many programs respond only when they have finished the task. Later health
     // checks renew or end it.
     if (!callResult.reached && callResult.isLate === true) return;

@@ -15,7 +15,7 @@ import { isFinal } from '../queue/task-row.ts';
 import { suggestCall } from './course-calls.ts';
 
 type RequestOrigin = Pick<HttpRequest, 'headers' | 'peer'>;
-type StepId = Pick<ExternalStep, 'external' | 'step'>;
+type StepId = Pick<ExternalStep, 'external' | 'step' | 'task'>;
 type StepResult = Pick<ExternalStep, 'ok' | 'code' | 'reason' | 'task' | 'astray'>;
 
 export class ClientActivity {

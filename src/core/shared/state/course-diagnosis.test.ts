@@ -156,3 +156,41 @@ test('a rejected page is listed by its origin, and passes once it is allowed', (
   ]);
   expect(programsAfter(refused, { ...call, ok: true })).toMatchObject([{ checks: [{ state: 'done' }] }]);
 });
+
+const registered = (name: string, more: Told[] = [], before: ObservedProgram[] = []) =>
+  seen(
+    'webhook',
+    name,
+    [{ step: 'register' as const }, ...more].map((step) => ({ ...step, node: name })),
+    before,
+  );
+const failedResults = (programs: ObservedProgram[]) =>
+  programs.filter((program) => marks(program)?.includes('result failed')).map(({ peer }) => peer);
+
+test.each<[string, Told]>([
+  ['10.0.0.7 python-requests', { step: 'result', ok: false, code: 'bad-request', task: 't' }],
+  ['10.0.0.7 python-requests', { step: 'result', ok: false, code: 'unknown-path', astray: true }],
+  ['', { step: 'result', ok: false, code: 'not-found', task: 'wrong' }],
+])('a bad result from "%s" belongs to the worker that owes one', (peer, result) => {
+  const before = registered('idle', [], registered('busy', [{ step: 'task-sent', task: 't' }]));
+  const programs = seen('webhook', peer, [result], before);
+  expect([programs.length, failedResults(programs)]).toEqual([2, ['busy']]);
+});
+
+test('among several busy workers, a bad result is placed by its task, or else blamed on none', () => {
+  const busy = registered(
+    'b',
+    [{ step: 'task-sent', task: 't2' }],
+    registered('a', [{ step: 'task-sent', task: 't1' }]),
+  );
+  const after = (task: string) => seen('webhook', '', [{ step: 'result', ok: false, task }], busy);
+  expect(failedResults(after('t1'))).toEqual(['a']);
+  expect(failedResults(after('wrong'))).toEqual(['']);
+  expect(after('wrong')[0]).toMatchObject({ isAnonymous: true, checks: [{ check: 'result' }] });
+});
+
+test('a worker that stops after it has registered is not told to listen earlier', () => {
+  const [stopped] = registered('w', [{ step: 'health', ok: false, code: 'silent' }]);
+  const [early] = seen('webhook', 'w', [{ step: 'register', ok: false, code: 'external-unhealthy' }]);
+  expect([stopped?.checks[0]?.fixHint, early?.checks[0]?.fixHint]).toEqual(['stopped', null]);
+});

@@ -24,7 +24,7 @@ export type CheckName = (typeof CHECKS)[ProgramKind][number];
 
 /**
  * The state of one check. If it is `failed`, `reason` is the error from the node that received the request. `fixHint` says
- * what the student should fix: the request's path or the shape of its body.
+ * what the student should fix: the request's path, the shape of its body, or a registered worker that has `stopped`.
  */
 export type ProtocolCheck = {
   check: CheckName;
@@ -33,7 +33,7 @@ export type ProtocolCheck = {
   atMs: number | null;
   code: string | null;
   reason: string | null;
-  fixHint: 'path' | 'shape' | null;
+  fixHint: 'path' | 'shape' | 'stopped' | null;
 };
 
 /**
@@ -47,6 +47,10 @@ export type ObservedProgram = {
   node: string | null;
   atMs: number;
   ended: boolean;
+  /** The task that a worker was sent last. */
+  task?: string;
+  /** Set if this entry holds only a result, which one of several workers sent. */
+  isAnonymous?: true;
   checks: ProtocolCheck[];
 };
 
@@ -57,14 +61,39 @@ export const PROGRAMS_KEPT = 20;
  * `PROGRAMS_KEPT`, one program is removed, preferably a disconnected one.
  */
 export function programsAfter(programs: readonly ObservedProgram[], step: ExternalStep): ObservedProgram[] {
-  const id = idOf(step);
-  const current = programs.find((program) => program.id === id) ?? newProgram(id, step);
+  const current = programOf(programs, step);
+  const { id } = current;
   const after = programAfter(current, step);
   const all = [after, ...programs.filter((program) => program.id !== id)];
   if (all.length <= PROGRAMS_KEPT) return all;
   const oldestGone = all.findLastIndex(({ ended }) => ended);
   // Remove the oldest disconnected program, or else the oldest program. Never remove index 0, which was just updated.
   return all.toSpliced(oldestGone > 0 ? oldestGone : -1, 1);
+}
+
+function programOf(programs: readonly ObservedProgram[], step: ExternalStep): ObservedProgram {
+  const id = idOf(step);
+  const workers = programs.filter(({ kind, node }) => kind === step.external && node !== null);
+  const own = programs.find((program) => program.id === id);
+  if (!isAnonymousResult(step) || workers.length === 0) return own ?? newProgram(id, step);
+  const alive = workers.filter(({ ended }) => !ended);
+  const suspects = [
+    workers.filter(({ task }) => task !== undefined && task === step.task),
+    alive.filter(owesResult),
+    alive,
+  ];
+  const [sender, another] = suspects.find(({ length }) => length > 0) ?? [];
+  if (sender !== undefined && another === undefined) return sender;
+  return own ?? { ...newProgram(id, step), isAnonymous: true, checks: [waitingCheck('result')] };
+}
+
+/** A webhook worker's result never names its sender. A pull worker's does, unless its path or body is wrong. */
+const isAnonymousResult = (step: ExternalStep): boolean =>
+  step.step === 'result' && step.node === null && (step.external === 'webhook' || fixHintOf(step) !== null);
+
+function owesResult({ checks }: ObservedProgram): boolean {
+  const [sent, result] = [carriedOver(checks, 'task-sent'), carriedOver(checks, 'result')];
+  return sent.atMs !== null && (result.state !== 'done' || (result.atMs ?? 0) < sent.atMs);
 }
 
 function idOf({ external, peer, step }: ExternalStep): string {
@@ -117,6 +146,7 @@ function programAfter(before: ObservedProgram, step: ExternalStep): ObservedProg
     kind,
     atMs: step.atMs,
     node: step.node ?? before.node,
+    ...(step.step === 'task-sent' && step.task !== undefined && { task: step.task }),
     ended: isEnd(step) || isStillDisconnected,
     checks: checks.map((check, index) => {
       if (namesToUpdate.includes(check.check)) return checkAfter(check, step);
@@ -157,8 +187,10 @@ function checkAfter(check: ProtocolCheck, step: ExternalStep): ProtocolCheck {
   return { ...check, state: 'done', times: check.times + times, atMs, code: null, reason: null, fixHint: null };
 }
 
-function fixHintOf({ astray, code }: ExternalStep): ProtocolCheck['fixHint'] {
+function fixHintOf({ astray, code, external }: ExternalStep): ProtocolCheck['fixHint'] {
   if (astray === true) return 'path';
+  // Only calls to a registered worker fail with these codes.
+  if (external === 'webhook' && (code === 'silent' || code === 'other-id')) return 'stopped';
   return code === 'unprocessable' || code === 'bad-json' ? 'shape' : null;
 }
 

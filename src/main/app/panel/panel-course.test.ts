@@ -26,6 +26,20 @@ test('publishes course ports from the start of a cluster', async () => {
   });
 });
 
+test('a kept cluster resumes with its course ports, except those that are taken by then', async () => {
+  const panel = await bench.open();
+  await start(panel, { coursePorts: ['salad', 'lines'] });
+  await ready(panel);
+  const resume = async () => {
+    await panel.handlers['cluster.stop']({ keepAs: 'lab' });
+    await start(panel, { name: 'lab' });
+    return Object.keys((await ready(panel)).endpoints?.course ?? {});
+  };
+  expect(await resume()).toEqual(['salad', 'shared', 'lines']);
+  taken.add(8001);
+  expect(await resume()).toEqual(['lines']);
+});
+
 test('a load test starts on a cluster that publishes every kind of course port', async () => {
   const panel = await bench.open();
   await start(panel, { coursePorts: ['salad', 'lines', 'sockets'] });

@@ -3,7 +3,7 @@ import { randomBytes, randomUUID } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { OrreryError } from '#protocol/errors.ts';
 import type { ClusterOptions } from '#contract/contract.ts';
-import { courseHttpPort } from '#core/cluster/course/course-ports.ts';
+import { courseHostPorts, courseHttpPort, type CoursePort } from '#core/cluster/course/course-ports.ts';
 import { initialDesired, resumed } from '#core/cluster/reconcile/desired.ts';
 import type { JournalBody } from '#core/shared/state/journal.ts';
 import type { ContainerEngine } from '../../shared/engine/engine.ts';
@@ -46,7 +46,7 @@ export async function newFile(
   // that the headnode does not mistake the existing store for a new one.
   const storeExists = keptFile?.storeExists === true && volumes > 0;
   const counts = { worker: options.workers, datanode: options.datanodes };
-  const { coursePorts } = options;
+  const coursePorts = options.coursePorts.length > 0 ? options.coursePorts : await keptCoursePorts(keptFile, ports);
   await checkCoursePorts(ports, coursePorts, []);
   const [pooledPort, headnode] = await twoPorts(ports);
   // A course may require a fixed HTTP port for the master. In that case, give back the port just taken from the pool.
@@ -70,6 +70,16 @@ export async function newFile(
     desired: keptFile === undefined ? initialDesired(counts) : resumed(keptFile.desired, counts),
   };
   return { title, file, volumes };
+}
+
+/** A kept cluster's course ports, without those that another program has taken since: its data must still open. */
+async function keptCoursePorts(keptFile: ClusterFile | undefined, ports: PortPool): Promise<CoursePort[]> {
+  const free: CoursePort[] = [];
+  for (const course of keptFile?.coursePorts ?? []) {
+    const areFree = await Promise.all(courseHostPorts([course]).map((port) => ports.isFree(port)));
+    if (areFree.every(Boolean)) free.push(course);
+  }
+  return free;
 }
 
 /** Whether the cluster is stored on a different engine. False for older files, which have no engine id. */
@@ -116,7 +126,9 @@ export function matchesOptions(file: ClusterFile, requested: ClusterOptions): bo
     (requested.disposable === undefined || requested.disposable === file.disposable) &&
     // Compare the store modes only if both are set.
     (requested.store ?? file.store) === (file.store ?? requested.store) &&
-    isDeepStrictEqual(requested.coursePorts, file.coursePorts) &&
+    // A named cluster keeps its course ports unless others are requested.
+    (isDeepStrictEqual(requested.coursePorts, file.coursePorts) ||
+      (file.name !== null && requested.coursePorts.length === 0)) &&
     requested.workers === count('worker') &&
     requested.datanodes === count('datanode')
   );

@@ -107,14 +107,15 @@ function Diagnosis() {
   );
 }
 
-function Program({ program: { kind, peer, node, atMs, ended, checks } }: { program: ObservedProgram }) {
+function Program({ program }: { program: ObservedProgram }) {
+  const { kind, peer, node, atMs, ended, checks, isAnonymous } = program;
   const nowMs = useNowMs(1_000);
   // A web page's `peer` is its origin. Browsers send 'null' for a page without one, such as a local file.
   const canAllowOrigin = kind === 'page' && peer !== 'null' && checks.some(({ state }) => state === 'failed');
   return (
     <li className="toolbar" data-ended={ended} data-kind={kind}>
       <div className="row">
-        <h3>{t(`diagnosis.kind.${kind}`)}</h3>
+        <h3>{t(isAnonymous ? 'diagnosis.anonymous' : `diagnosis.kind.${kind}`)}</h3>
         <span className="mono">{[peer, node === peer ? null : node].filter(Boolean).join(' · ')}</span>
         <span className="num dim">
           {ended ? `${t('diagnosis.ended')} · ` : ''}

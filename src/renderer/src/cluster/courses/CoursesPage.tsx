@@ -1,6 +1,6 @@
 /** Courses page: the five course systems, and how to connect a student's program. */
 import { Button, SegmentedControl } from '@mantine/core';
-import { useEffect, useState } from 'react';
+import { useState } from 'react';
 import { COURSE_LOG_FILE } from '#core/cluster/course/course-log.ts';
 import { courseEndpoints } from '#core/cluster/course/course-ports.ts';
 import {
@@ -19,6 +19,7 @@ import { t } from '../messages/i18n.ts';
 import { CopyCurl } from '../../shared/parts/buttons.tsx';
 import { fireAndForget } from '../../shared/event-handlers.ts';
 import { LastFailure } from '../parts/LastFailure.tsx';
+import { useFetched } from '../../shared/parts/use-fetched.ts';
 import { saveFile } from '../../shared/save-file.ts';
 import { openPage } from '../../shared/stores/navigation-store.ts';
 import { useHasCluster, useCluster } from '../../shared/stores/cluster-store.ts';
@@ -218,26 +219,13 @@ const SETTINGS: Record<Setting, (desired?: boolean) => Promise<boolean>> = {
 /** Toggle for a boolean setting of the master. */
 function MasterSwitch({ setting }: { setting: Setting }) {
   const connected = useCluster((snapshot) => snapshot.monitors.master);
-  /** The setting's value, or null until it has been read from the master. */
-  const [isOn, setOn] = useState<boolean | null>(null);
-  useEffect(() => {
-    if (!connected) return;
-    // On failure the value stays unknown and the toggle disabled.
-    fireAndForget(
-      SETTINGS[setting]()
-        .then(setOn)
-        .catch(() => setOn(null)),
-    );
-  }, [connected, setting]);
-  const change = async (desired: boolean): Promise<void> => {
-    const current = await withErrorNotice(() => SETTINGS[setting](desired));
-    if (current !== undefined) setOn(current);
-  };
+  const { value: isOn, refresh } = useFetched(SETTINGS[setting]);
+  const change = (desired: boolean): Promise<void> => withErrorNotice(() => SETTINGS[setting](desired)).then(refresh);
   return (
     <Toggle
       label={t(`courses.${setting}`)}
       checked={isOn ?? false}
-      disabled={isOn === null || !connected}
+      disabled={isOn === undefined || !connected}
       onChange={(checked) => fireAndForget(change(checked))}
     />
   );

@@ -147,6 +147,7 @@ export const courses = {
     'Lancez votre programme. Chaque étape du protocole s’affiche ici : réussie, ou en échec avec une correction.',
     'Ejecute su programa. Cada paso del protocolo aparece aquí: superado, o fallido con una solución.',
   ],
+  'diagnosis.anonymous': ['One of your workers', 'L’un de vos workers', 'Uno de sus workers'],
   'diagnosis.ended': ['disconnected', 'déconnecté', 'desconectado'],
   'diagnosis.received': ['Received', 'Reçu', 'Recibido'],
   'diagnosis.fix': ['How to fix it', 'Pour corriger', 'Para corregirlo'],
@@ -336,6 +337,11 @@ export const courses = {
     'Send quit and a newline when you are done.',
     'Envoyez quit et un retour à la ligne quand vous avez fini.',
     'Envíe quit y un salto de línea al terminar.',
+  ],
+  'fix.stopped': [
+    'The registered worker no longer responds. If you stopped it, nothing is wrong. Otherwise check that it runs, and serves /health during a task.',
+    'Le worker enregistré ne répond plus. Si vous l’avez arrêté, tout va bien. Sinon, vérifiez qu’il tourne et sert /health pendant une tâche.',
+    'El worker registrado ya no responde. Si lo detuvo, todo está bien. Si no, compruebe que funciona y sirve /health durante una tarea.',
   ],
   'fix.path': [
     'Use exactly this method and path.',
