@@ -316,12 +316,14 @@ function scaleDown(memory: ScalingRuleState, inputs: ScalingInputs, settings: Au
   if (!inputs.isPanelConnected) return { ...noChange, verdict: 'unwatched' };
   if (inputs.nowMs - memory.shrunkAtMs < SHRINK_EVERY_MS) return noChange;
   if (inputs.nowMs - Math.max(memory.grewAtMs, memory.shrunkAtMs) > BACKOFF_RESET_MS) memory.scaleDownBackoff = 1;
-  const step = Math.max(1, Math.floor(current * SHRINK_RATIO));
-  memory.desired = Math.max(peak, current - step);
+  memory.desired = afterScaleDown(current, peak);
   memory.shrunkAtMs = inputs.nowMs;
   memory.removedAtMs = inputs.nowMs;
   return { desired: memory.desired, verdict: 'spare', need: null };
 }
+
+const afterScaleDown = (current: number, peak: number): number =>
+  Math.max(peak, current - Math.max(1, Math.floor(current * SHRINK_RATIO)));
 
 /** Predicts when the worker count will next change. The result is only displayed, so it need not be computed often. */
 export function nextTrigger(
@@ -338,9 +340,13 @@ export function nextTrigger(
   // Predict the next scale-down. Find the last second in which all current workers were needed, and add the scale-down
   // delay.
   const newest = memory.requiredWorkers.at(-1)?.workers ?? current;
-  const to = Math.max(settings.minimum, newest);
-  if (to >= current) return noShrink;
+  if (Math.max(settings.minimum, newest) >= current) return noShrink;
+  const delayMs = scaleDownDelayMs(memory, settings);
   const last = memory.requiredWorkers.findLast(({ workers }) => workers >= current);
   const fromMs = Math.max(last === undefined ? 0 : (last.second + 1) * 1_000, memory.sinceMs);
-  return { ...noShrink, shrinkTo: to, shrinkInMs: Math.max(0, fromMs + scaleDownDelayMs(memory, settings) - nowMs) };
+  const atMs = Math.max(nowMs, fromMs + delayMs, memory.shrunkAtMs + SHRINK_EVERY_MS);
+  // It keeps as many workers as were needed at any time of the delay that ends then.
+  const needs = memory.requiredWorkers.filter(({ second }) => second >= Math.floor(atMs / 1_000) - delayMs / 1_000);
+  const peak = Math.max(settings.minimum, newest, ...needs.map(({ workers }) => workers));
+  return { ...noShrink, shrinkTo: afterScaleDown(current, peak), shrinkInMs: atMs - nowMs };
 }

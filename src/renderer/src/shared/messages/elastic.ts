@@ -30,9 +30,9 @@ export const elastic = {
   ],
   'scaling.next-more': ['scales up at {rate}', 'plus à partir de {rate}', 'más desde {rate}'],
   'scaling.next-fewer': [
-    'scales down to {count} in {in}',
-    'réduction à {count} dans {in}',
-    'reducción a {count} en {in}',
+    'at this load, scales down to {count} in {in}',
+    'à cette charge, réduction à {count} dans {in}',
+    'con esta carga, reducción a {count} en {in}',
   ],
   'scaling.policy.erlang-c': ['queueing model (Erlang C)', 'file d’attente (Erlang C)', 'modelo de colas (Erlang C)'],
   'scaling.policy.fixed': ['fixed size', 'nombre fixe', 'número fijo'],
