@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest';
 import {
   createDetector,
   discountLocalPause,
+  isProbeDueFirst,
   phi,
   PHI_DEFAULTS,
   readPhi,
@@ -119,3 +120,13 @@ describe('detector', () => {
     expect(recordBeat(detector, 21, lastMs + 1_700, settings)).toEqual({ gapMs: 1_700 });
   });
 });
+
+test.each([
+  [{}, false],
+  [{ pauseMs: 0 }, false],
+  [{ thresholdRoute: 12 }, false],
+  [{ thresholdRoute: 12, pauseMs: 0 }, true],
+  [{ thresholdRoute: 100, thresholdDead: 1, pauseMs: 500 }, true],
+])('with %j, a probe is due before the suspicion: %s', (change, expected) =>
+  expect(isProbeDueFirst({ ...settings, ...change })).toBe(expected),
+);

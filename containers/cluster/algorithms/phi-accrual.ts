@@ -144,6 +144,16 @@ export function silenceUntil(threshold: number, meanMs: number, sigmaMs: number)
   return Math.max(0, high);
 }
 
+/**
+ * Whether a node with regular heartbeats reaches the threshold for a probe before the one for suspicion. Only a suspect
+ * is probed, so `thresholdDead` and `pauseMs` would then have no effect.
+ */
+export function isProbeDueFirst(settings: DetectorParameters): boolean {
+  const { heartbeatIntervalMs, sigmaMinMs, pauseMs, thresholdRoute, thresholdDead } = settings;
+  const suspectedMs = silenceUntil(thresholdRoute, heartbeatIntervalMs, sigmaMinMs);
+  return silenceUntil(thresholdDead, heartbeatIntervalMs + pauseMs, sigmaMinMs) < suspectedMs;
+}
+
 function updateStatistics(detector: PhiDetector): void {
   const { gapsMs } = detector;
   let sum = 0;
