@@ -89,6 +89,7 @@ export function isErrorCode(code: unknown): code is ErrorCode {
   return typeof code === 'string' && Object.hasOwn(ERRORS, code);
 }
 
-function fill(template: string, details: ErrorDetails): string {
+/** Fills the placeholders of a message or next step from the error table. */
+export function fill(template: string, details: ErrorDetails): string {
   return template.replace(/\{(\w+)\}/g, (_, name: string) => String(details[name] ?? '?'));
 }

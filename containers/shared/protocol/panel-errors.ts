@@ -10,6 +10,12 @@ export const PANEL_ERRORS = {
     todo: 'Stop it where it was started.',
   },
   'node-busy': { status: 409, what: '{reason}.', todo: 'Check its state, then try again.' },
+  'task-queued': {
+    status: 504,
+    definite: false,
+    what: 'No worker took the task within {seconds} s. It stays in the queue.',
+    todo: 'Spawn a worker if none is ready. The Tasks page then shows the result.',
+  },
   'bad-fault': { status: 400, what: 'Invalid fault: {reason}.', todo: 'See docs/faults.md.' },
   'role-unresolved': { status: 409, what: '{reason}.', todo: 'orrery ps shows the roles of replicated stores.' },
   'store-unhealthy': { status: 409, what: '{reason}.', todo: 'Read the logs of its members.' },

@@ -83,8 +83,13 @@ describe('calculate', () => {
     });
   });
 
-  test('a task that times out has an unknown outcome', async () => {
+  test('a task that no worker takes is reported as queued', async () => {
     json(202, { status: 'pending', result: null, assigned_to: null });
+    expect(await calculate('1')).toMatchObject({ outcome: 'unknown', code: 'task-queued' });
+  });
+
+  test('a task that times out has an unknown outcome', async () => {
+    json(202, { status: 'assigned', result: null, assigned_to: 'worker-1' });
     expect(await calculate('1')).toMatchObject({
       outcome: 'unknown',
       code: 'deadline-exceeded',

@@ -59,6 +59,7 @@ export function taskHandlers(
 function parseCalculation(response: NodeResponse): UserRequestResult {
   const task = jsonOf(response) as TaskView;
   if (task.status === 'failed') throw new WorkFailed(task.error ?? 'it failed', task.assigned_to);
+  if (task.status === 'pending') throw new OrreryError('task-queued', { seconds: CALCULATE_WAIT_S });
   if (task.status !== 'done') throw new OrreryError('deadline-exceeded', { ms: CALCULATE_WAIT_S * 1_000 });
   return { answer: String(task.result), worker: task.assigned_to };
 }

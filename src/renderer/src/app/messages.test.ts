@@ -24,7 +24,7 @@ const all = Object.entries({ ...resilienceTexts, ...clusterMessages, ...composeM
 
 test('every translation uses the same placeholders as English', () => {
   const strange = all.filter(([, texts]) => new Set(texts.map((text) => namesIn(text).join())).size > 1);
-  expect(strange.map(([key]) => key)).toEqual(['error.todo']);
+  expect(strange.map(([key]) => key)).toEqual([]);
 });
 
 test('no message is empty or has a straight apostrophe, which is an escape character in ICU', () => {

@@ -101,7 +101,7 @@ export const frame = {
     'Le presse-papiers n’est pas disponible. Copiez d’ici :',
     'El portapapeles no está disponible. Cópielo de aquí:',
   ],
-  'error.todo': ['{todo}', '{todo} ({code})', '{todo} ({code})'],
+  'error.no-task': ['No task was created.', 'Aucune tâche n’a été créée.', 'No se creó ninguna tarea.'],
   'error.some-nodes': [
     '{count, plural, one {Failed on # node} other {Failed on # nodes}}',
     '{count, plural, one {Échec sur # nœud} other {Échec sur # nœuds}}',

@@ -61,10 +61,14 @@ export function preferredLanguage(preferred: readonly string[]): Language {
   return 'en';
 }
 
-let translate = translator(messages, 'en');
+let current: Language = 'en';
+let translate = translator(messages, current);
+
+export const currentLanguage = (): Language => current;
 
 /** Sets the current language. Text that is already rendered changes only when App remounts the tree. */
 export function setLanguage(language: Language): void {
+  current = language;
   translate = translator(messages, language);
 }
 

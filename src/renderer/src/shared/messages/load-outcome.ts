@@ -18,9 +18,9 @@ export const loadOutcome = {
     'Superada: el 95 % de las {offered} peticiones se respondió en {p95}.',
   ],
   'load.summary.fail': [
-    'Failed: {ok} of {offered} requests succeeded{p95, select, none {} other {, p95 {p95}}}.',
-    'Échec : {ok} requêtes réussies sur {offered}{p95, select, none {} other {, p95 {p95}}}.',
-    'No superada: {ok} de {offered} peticiones correctas{p95, select, none {} other {, p95 {p95}}}.',
+    'Failed: the run did not meet {thresholds}.',
+    'Échec : l’essai n’a pas respecté {thresholds}.',
+    'No superada: la prueba no cumplió {thresholds}.',
   ],
   'load.summary.inconclusive': [
     'Inconclusive: {ok} of {offered} requests succeeded{p95, select, none {} other {, p95 {p95}}}.',

@@ -274,7 +274,9 @@ function verdictSentence({ plan, seconds }: LoadRun, summary: LoadSummary): stri
   if (saturatedAt !== null) return t('load.broke', { rate: formatRate(saturatedAt) });
   // There is no p95 if more than 5 % of the requests failed.
   const p95 = p95Ms === null ? 'none' : formatMs(p95Ms);
-  return t(`load.summary.${verdict}`, { ok: formatCount(ok), offered: formatCount(offered), p95 });
+  const failed = summary.judgements.filter((result) => result.verdict === 'fail');
+  const thresholds = failed.map(({ threshold }) => formatThreshold(threshold)).join(', ');
+  return t(`load.summary.${verdict}`, { ok: formatCount(ok), offered: formatCount(offered), p95, thresholds });
 }
 
 /** The most frequent redirect target, if redirects invalidated the run. */
