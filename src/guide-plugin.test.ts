@@ -3,6 +3,18 @@ import { syncBuiltinESMExports } from 'node:module';
 import path from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { guideFiles } from './guide-plugin.ts';
+import { createSearch, type GuideSection } from './renderer/src/shared/guide/find-sections.ts';
+
+test('the first search result answers a question', () => {
+  const index = guideFiles().find(({ fileName }) => fileName === 'guide/search.json');
+  const search = createSearch(JSON.parse(String(index?.source)) as GuideSection[]);
+  const answerTo = (question: string) => search(question)[0]?.section.href;
+  expect(answerTo('How do I import a CSV file?')).toMatch(/^records\.html#.*import/);
+  expect(answerTo('change language')).toBe('pages.html#change-the-language');
+  expect(answerTo('--allow-remote')).toMatch(/^(?:load-tests|scenarios|command-line)\.html#(?!orrery-allow)/);
+  expect(answerTo('dark mode')).toBe('pages.html#dark-mode');
+  expect(answerTo('How can I compare two load tests?')).toBe('load-tests.html#compare-two-runs');
+});
 
 test('every link in the guide leads to one of its files', () => {
   const files = guideFiles();

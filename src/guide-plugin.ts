@@ -112,7 +112,7 @@ const renderPage = (page: Page, navigation: string, article: string): string => 
 <meta name="viewport" content="width=device-width">
 <title>${page.title} · Orrery</title>
 <link rel="stylesheet" href="${rootOf(page)}guide.css">
-<script type="module" src="${rootOf(page)}search.js"></script>
+<script type="module" blocking="render" src="${rootOf(page)}search.js"></script>
 ${navigation}
 <main><div id="results" lang="en" aria-live="polite" hidden></div><article>${article}</article></main>
 </html>

@@ -24,11 +24,25 @@ test('the guide opens in its own window with working images, links and search', 
   await expect(guide.getByRole('heading', { name: 'Architecture' })).toBeVisible();
 
   const search = guide.getByRole('searchbox');
-  await search.fill('<no such words>');
-  await expect(guide.getByRole('heading', { name: 'No results for “<no such words>”' })).toBeVisible();
-  await search.fill('record a run');
+  await search.fill('<xyzzy>');
+  await expect(guide.getByRole('heading', { name: 'No results for “<xyzzy>”' })).toBeVisible();
+  await search.fill('How do I record a run?');
   await guide.getByRole('link', { name: 'First minutes › Record a run' }).click();
   await expect(guide.getByRole('heading', { name: 'Record a run' })).toBeInViewport();
   await guide.close();
   await expect(window.bar).toBeVisible();
+});
+
+test('the guide follows the theme of the window', async ({ window }) => {
+  const opened = window.page.context().waitForEvent('page');
+  await window.page.getByRole('link', { name: 'Guide' }).click();
+  const guide = await opened;
+  await window.open('Settings');
+  const theme = window.page.getByRole('radiogroup', { name: 'Theme' });
+  for (const name of ['Dark', 'Light']) {
+    await theme.getByText(name, { exact: true }).click();
+    await expect(guide.locator('html')).toHaveCSS('color-scheme', name.toLowerCase());
+  }
+  await theme.getByText('System', { exact: true }).click();
+  await guide.close();
 });

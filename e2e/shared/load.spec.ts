@@ -11,6 +11,8 @@ test('a load test keeps running on other pages, is saved, and deletes its record
   await form.getByText('More settings').click();
   await form.getByRole('combobox', { name: 'Target' }).click();
   await page.getByRole('option', { name: 'Record writes' }).click();
+  await form.getByRole('textbox', { name: 'Duration' }).fill('0s');
+  await expect(form.getByText('Enter at least 100ms')).toBeVisible();
   await form.getByRole('textbox', { name: 'Duration' }).fill('10min');
   await form.getByRole('textbox', { name: /Warm-up/ }).fill('0s');
   await form.getByRole('textbox', { name: 'Name' }).fill('writes');
@@ -42,7 +44,19 @@ test('a load test keeps running on other pages, is saved, and deletes its record
   await page.getByRole('button', { name: 'Stop the test' }).click();
   await expect(verdict).toBeVisible();
   await page.getByText('Runs', { exact: true }).click();
-  await expect(page.getByRole('list', { name: 'Runs' }).getByRole('button', { name: /^writes/ })).toHaveCount(2);
+  const runs = page.getByRole('list', { name: 'Runs' }).getByRole('listitem').filter({ hasText: 'writes' });
+  await expect(runs).toHaveCount(2);
+
+  await test.step('deleting a compared run closes the comparison, and can be undone', async () => {
+    for (const run of await runs.all()) await run.getByRole('checkbox').check();
+    await page.getByRole('button', { name: 'Compare', exact: true }).click();
+    await expect(page.getByText('Excluded: 2 runs')).toBeVisible();
+    await runs.first().getByRole('button', { name: 'Remove writes' }).dblclick();
+    await expect(runs).toHaveCount(1);
+    await expect(page.getByRole('heading', { name: 'Compare' })).toBeHidden();
+    await window.notice('Deleted writes').getByRole('button', { name: 'Undo' }).click();
+    await expect(runs).toHaveCount(2);
+  });
 });
 
 test('the Coordinated omission button opens its scenario', async ({ window }) => {

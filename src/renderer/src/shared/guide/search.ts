@@ -1,12 +1,16 @@
 /** The script of the guide's pages: shows search results in place of the page while the search box has text. */
-import { findSections, type GuideSection, type Hit } from './find-sections.ts';
+import { createSearch, type GuideSection, type Hit } from './find-sections.ts';
+import { followTheme } from './follow-theme.ts';
+
+followTheme();
 
 const input = document.querySelector<HTMLInputElement>('input[type="search"]');
 const article = document.querySelector('article');
 const results = document.querySelector<HTMLElement>('#results');
 /** Base URL for the guide's files. This script is served from the guide's root, so its own URL serves as the base. */
 const root = import.meta.url;
-let index: Promise<GuideSection[]> | undefined;
+type Search = ReturnType<typeof createSearch>;
+let index: Promise<Search> | undefined;
 
 function element<Name extends keyof HTMLElementTagNameMap>(name: Name, ...children: (Node | string)[]) {
   const created = document.createElement(name);
@@ -20,15 +24,15 @@ function itemOf({ section: { href, page, heading }, excerpt: [before, match, aft
   return element('li', link, element('p', before, element('mark', match), after));
 }
 
-async function loadIndex(): Promise<GuideSection[]> {
+async function loadIndex(): Promise<Search> {
   const response = await fetch(new URL('search.json', root));
-  return (await response.json()) as GuideSection[];
+  return createSearch((await response.json()) as GuideSection[]);
 }
 
 async function update(): Promise<void> {
   if (input === null || article === null || results === null) return;
   index ??= loadIndex();
-  const sections = await index.catch(() => {
+  const search = await index.catch(() => {
     // Forget the failed fetch, so that the next input retries it.
     index = undefined;
     return null;
@@ -36,10 +40,10 @@ async function update(): Promise<void> {
   const query = input.value.trim();
   article.hidden = query !== '';
   results.hidden = query === '';
-  const hits = findSections(sections ?? [], query);
+  const hits = search?.(query) ?? [];
   const title = hits.length === 0 ? `No results for “${query}”` : `Results for “${query}”`;
   results.replaceChildren(
-    element('h1', sections === null ? 'Search needs Orrery to be running' : title),
+    element('h1', search === null ? 'Search needs Orrery to be running' : title),
     element('ol', ...hits.map(itemOf)),
   );
   if (query !== '') scrollTo(0, 0);
