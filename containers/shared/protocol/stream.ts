@@ -171,9 +171,8 @@ export type MonitorEvent =
       phi: number;
       silentMs: number;
       judged?: PhiEvaluation;
-      /** The number of tasks that a worker held. Absent for other nodes and in older journals. */
+      /** Of a worker, in newer journals: the tasks that it held, and those that timed out since its last heartbeat. */
       inFlight?: number;
-      /** The number of tasks that timed out on a worker after its last heartbeat. Absent if none did. */
       timedOut?: number;
     }
   /**
@@ -189,10 +188,7 @@ export type MonitorEvent =
       followed: { task: string; kind: string; heldMs: number }[];
     }
   | { type: 'task-retried'; node: string; task: string; worker: string; attempt: number }
-  /**
-   * A retried task has ended. `worker` is the worker that returned its result, or null if the task failed or its client
-   * gave up.
-   */
+  /** A retried task has ended. `worker` returned its result; null if the task failed or its client gave up. */
   | { type: 'task-retry-ended'; node: string; task: string; worker: string | null }
   | { type: 'member-draining'; node: string; incarnation: number; inFlight: number }
   | { type: 'member-left'; node: string; incarnation: number }

@@ -176,8 +176,7 @@ async function openServices(options: PanelOptions, home: Home, onEnd: (close: ()
   onEnd(() => doctor.close());
   const exportFiles = (request: ExportRequest) => exportCluster(request, { docker, running: clusters.file, settings });
   const loads = panelLoadRunner({ clusters, journal, store, clock });
-  onEnd(() => store.request('loads', 'purge'));
-  onEnd(() => loads.close());
+  onEnd(() => loads.close().then(() => store.request('loads', 'purge')));
   const demo = await openDemoTraffic({ ...shared, store });
   onEnd(() => demo.close());
   const system = openSystems(options, home, engineFor, { ...shared, projects });
