@@ -35,7 +35,7 @@ test('a killed master restarts with its tasks, unless it is held down', async ({
     await inspector.act('Kill');
     await topology.expectState('master', 'dead');
     await calculator.send('7 * 7');
-    await expect(calculator.answer).toContainText('is still starting');
+    await expect(calculator.answer).toContainText('Waiting for the master to start');
     await topology.spawn('datanode');
     await window.topology.expectState('datanode-2', 'ready');
     await topology.expectState('master', 'dead');
@@ -44,7 +44,7 @@ test('a killed master restarts with its tasks, unless it is held down', async ({
   await test.step('it restarts once that is allowed', async () => {
     await inspector.act('Allow restart');
     await topology.expectState('master', 'ready');
-    await calculator.calculate('7 * 7', '49');
+    await expect(calculator.result).toHaveText('49');
   });
   await timeline.open();
   await expect(timeline.events('master: auto-restart disabled')).toBeVisible();

@@ -15,8 +15,7 @@ import { completePlan } from '#core/shared/load/load-plan.ts';
 import { reportLines, type ProjectChanges } from '#core/shared/services/project-changes.ts';
 import { getClient } from './bridge.ts';
 import { t } from './messages/i18n.ts';
-import { describeFailure } from './messages/describe-error.ts';
-import { requestsStore, type RequestState, type RequestsState } from './stores/requests-store.ts';
+import { describeFailure, describeReported } from './messages/describe-error.ts';
 import { clearSelection, selectNodes } from './stores/selection-store.ts';
 import { pauseAnimations } from './stores/idle-store.ts';
 import { navigationStore, openPage } from './stores/navigation-store.ts';
@@ -199,7 +198,7 @@ async function reportNodeFailures(pending: Promise<NodeOutcome[] | undefined>): 
     title: t('error.some-nodes', { count: failed.length }),
     message: failed
       .slice(0, 5)
-      .map((outcome) => `${outcome.node}: ${outcome.error ?? outcome.code ?? ''}`)
+      .map((outcome) => `${outcome.node}: ${describeReported({ code: outcome.code, error: outcome.error ?? '' }).what}`)
       .join('\n'),
   });
 }
@@ -218,31 +217,6 @@ export const holdDown = (nodes: string[], held: boolean): Promise<void> =>
   reportNodeFailures(
     withErrorNotice(() => Promise.all(nodes.map((node) => getClient().call('nodes.hold-down', { node, held })))),
   );
-
-/** Passes each state of a request (busy, then answered or failed) to `show`, so that a form can display it. */
-async function trackRequest<T>(pending: Promise<T>, show: (state: RequestState<T>) => void): Promise<void> {
-  show({ state: 'busy' });
-  try {
-    show({ state: 'answered', response: await pending });
-  } catch (error) {
-    show({ state: 'failed', error: toOrreryError(error, 'Orrery') });
-  }
-}
-
-export const calculate = (expression: string): Promise<void> =>
-  trackRequest(getClient().call('tasks.calculate', { expression }), (calculation) =>
-    requestsStore.setState({ calculation }),
-  );
-
-const showRecord = (record: RequestsState['record']): void => requestsStore.setState({ record });
-
-export const getRecord = (key: string): Promise<void> =>
-  trackRequest(getClient().call('records.get', { key }), showRecord);
-
-export async function putRecord(key: string, value: string): Promise<void> {
-  await trackRequest(getClient().call('records.put', { key, value }), showRecord);
-  requestsStore.setState(({ recordsVersion }) => ({ recordsVersion: recordsVersion + 1 }));
-}
 
 /** Selects all nodes of a role, or all nodes. */
 export function selectRole(role: SpawnableRole | 'all'): void {

@@ -4,6 +4,7 @@
  */
 import { SegmentedControl } from '@mantine/core';
 import { useMemo, useState } from 'react';
+import { isProbeDueFirst } from '#containers/cluster/algorithms/phi-accrual.ts';
 import { detectorBody } from '#protocol/control.ts';
 import { EXTERNAL_INTERVALS_MS } from '#protocol/external.ts';
 import type { NodeSnapshot } from '#core/shared/state/cluster-snapshot.ts';
@@ -259,6 +260,9 @@ function DetectorForm({ nodes }: { nodes: readonly NodeSnapshot[] }) {
           shape={detectorBody.shape}
           values={parameters}
           apply={(change) => callPanel('detector.set', { monitor, ...change })}
+          conflictsIn={(values) =>
+            isProbeDueFirst({ ...parameters, ...values }) ? { thresholdDead: t('detector.probe-first') } : {}
+          }
           showsRanges
           note={t('detector.text', {
             monitor,

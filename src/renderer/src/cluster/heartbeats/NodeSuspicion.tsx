@@ -33,6 +33,8 @@ export function NodeSuspicion({ node }: { node: NodeSnapshot }) {
   const isDead = node.state === 'dead';
   const parameters = parametersOf(node);
   const countdown = latestCountdown(node);
+  // The monitor reports no estimate for a node that was already dead when the window opened.
+  const initialEstimate = parameters && { meanMs: parameters.heartbeatIntervalMs, sigmaMs: parameters.sigmaMinMs };
   const lastBeatMs = lastBeatMsOf(node.node);
   const sentenceOf = ({ suspect, dead }: Countdown): string => {
     const after = { suspect: formatMs(suspect.afterMs), dead: formatMs(dead.afterMs) };
@@ -53,7 +55,7 @@ export function NodeSuspicion({ node }: { node: NodeSnapshot }) {
       <Section title={t('gaps.title', { node: node.node })}>
         <div className="pad">
           <div ref={ref}>
-            <GapChart node={node.node} width={width} suspicion={suspicionOf(node.node)} />
+            <GapChart node={node.node} width={width} suspicion={suspicionOf(node.node) ?? initialEstimate} />
           </div>
         </div>
       </Section>
@@ -104,7 +106,7 @@ function Formula({ silentMs, meanMs, sigmaMs, pauseMs, phi, threshold }: Countdo
   );
 }
 
-type GapProps = { node: string; width: number; suspicion: Suspicion | undefined };
+type GapProps = { node: string; width: number; suspicion: Pick<Suspicion, 'meanMs' | 'sigmaMs'> | undefined };
 
 /** Histogram of heartbeat inter-arrival times, overlaid with the normal distribution that φ assumes. */
 function GapChart({ node, width, suspicion }: GapProps) {

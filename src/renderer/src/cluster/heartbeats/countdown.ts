@@ -28,8 +28,8 @@ type Thresholds = Pick<DetectorParameters, 'thresholdRoute' | 'thresholdDead' | 
 /** Computes a node's suspect and dead deadlines. */
 export function countdownOf(suspicion: Suspicion, parameters: Thresholds): Countdown {
   const { meanMs, sigmaMs, lastBeatAgoMs: silentMs } = suspicion;
-  const deadline = (threshold: number, pauseMs: number): Deadline => {
-    const afterMs = silenceUntil(threshold, meanMs + pauseMs, sigmaMs);
+  const deadline = (threshold: number, pauseMs: number, earliestMs = 0): Deadline => {
+    const afterMs = Math.max(earliestMs, silenceUntil(threshold, meanMs + pauseMs, sigmaMs));
     return {
       threshold,
       pauseMs,
@@ -38,13 +38,10 @@ export function countdownOf(suspicion: Suspicion, parameters: Thresholds): Count
       leftMs: Math.max(0, afterMs - silentMs),
     };
   };
-  return {
-    silentMs,
-    meanMs,
-    sigmaMs,
-    suspect: deadline(parameters.thresholdRoute, 0),
-    dead: deadline(parameters.thresholdDead, parameters.pauseMs),
-  };
+  const suspect = deadline(parameters.thresholdRoute, 0);
+  // Only a suspect is probed.
+  const dead = deadline(parameters.thresholdDead, parameters.pauseMs, suspect.afterMs);
+  return { silentMs, meanMs, sigmaMs, suspect, dead };
 }
 
 /** Whether the next heartbeat is later than its normal variation explains. */

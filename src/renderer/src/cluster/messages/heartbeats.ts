@@ -99,6 +99,11 @@ export const heartbeats = {
   'verdict.trusted': ['trusted again', 'à nouveau fiable', 'de nuevo fiable'],
   'verdict.dead': ['dead', 'mort', 'muerto'],
   'verdict.after-exit': ['{took} after it exited', '{took} après sa fin', '{took} tras su fin'],
+  'detector.probe-first': [
+    'A node must be suspected before it is probed: raise this threshold or the pause.',
+    'Un nœud doit être suspecté avant d’être sondé : augmentez ce seuil ou la pause.',
+    'Un nodo debe ser sospechoso antes de sondearlo: suba este umbral o la pausa.',
+  ],
   'detector.title': ['Failure detector', 'Détecteur de pannes', 'Detector de fallos'],
   'detector.effect': [
     'A node is suspected after {suspect} of silence and probed after {dead}.',

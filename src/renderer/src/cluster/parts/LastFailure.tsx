@@ -1,3 +1,4 @@
+import { describeReported } from '../../shared/messages/describe-error.ts';
 import { t } from '../messages/i18n.ts';
 import { useCluster } from '../../shared/stores/cluster-store.ts';
 
@@ -5,9 +6,10 @@ import { useCluster } from '../../shared/stores/cluster-store.ts';
 export function LastFailure() {
   const failure = useCluster((snapshot) => snapshot.startFailure);
   if (failure === null) return null;
+  const { what, todo } = describeReported({ ...failure, error: failure.reason });
   return (
     <div className="alert" role="alert" data-tone="error">
-      <strong>{t('start.failed')}</strong> {failure.reason} {failure.todo}
+      <strong>{t('start.failed')}</strong> {what} {todo}
     </div>
   );
 }

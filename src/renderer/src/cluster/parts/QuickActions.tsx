@@ -1,17 +1,25 @@
 /** Inline forms that send a single request (an expression or a record) and show the response. */
 import { Button } from '@mantine/core';
-import { useState, type ReactNode } from 'react';
-import type { OrreryError } from '#protocol/errors.ts';
-import type { RecordRead } from '#contract/contract.ts';
+import type { ReactNode } from 'react';
+import { shardOf } from '#containers/cluster/algorithms/rendezvous.ts';
 import type { UserRequest } from '#core/shared/state/journal.ts';
 import { formatMs } from '#core/shared/format.ts';
-import { calculate, getRecord, putRecord } from '../../shared/actions.ts';
-import { describeFailure } from '../../shared/messages/describe-error.ts';
+import { failureText, requestFailureText } from '../../shared/messages/describe-error.ts';
 import { t } from '../messages/i18n.ts';
 import { fireAndForget, onFormSubmit } from '../../shared/event-handlers.ts';
 import { useIsLive } from '../../shared/player/playback.ts';
-import { useHasCluster } from '../../shared/stores/cluster-store.ts';
-import { useCalculation, useRecordRequest, type RequestState } from '../../shared/stores/requests-store.ts';
+import { useCluster, useHasCluster } from '../../shared/stores/cluster-store.ts';
+import {
+  calculate,
+  editCalculation,
+  editRecord,
+  getRecord,
+  putRecord,
+  useCalculator,
+  useRecordForm,
+  type RecordResponse,
+  type RequestState,
+} from '../../shared/quick-requests.ts';
 import { selectRequest } from '../../shared/stores/selection-store.ts';
 import { TextBox } from '../../shared/ui/fields.tsx';
 import { CopyCurl } from '../../shared/parts/buttons.tsx';
@@ -20,21 +28,23 @@ import styles from './quick.module.css';
 
 /** Sends an arithmetic expression to the cluster. Shows the result, the worker that computed it and the duration. */
 export function CalculatorBox() {
-  const [expression, setExpression] = useState('4 * (2 + 3)');
-  const request = useCalculation();
+  const {
+    input: { expression },
+    request,
+  } = useCalculator();
   const isLive = useIsLive();
   const canSend = useHasCluster() && isLive;
   return (
     <form
       className={styles['box']}
       aria-label={t('calculator.title')}
-      onSubmit={onFormSubmit(() => expression.trim() !== '' && fireAndForget(calculate(expression)))}
+      onSubmit={onFormSubmit(() => expression.trim() !== '' && fireAndForget(calculate()))}
     >
       <div className="row bottom">
         <TextBox
           label={t('calculator.expression')}
           value={expression}
-          onChange={setExpression}
+          onChange={(text) => editCalculation({ expression: text })}
           maxLength={1_000}
           w="clamp(120px, 15vw, 190px)"
           mono
@@ -51,7 +61,6 @@ export function CalculatorBox() {
 }
 
 function Calculated({ answer }: { answer: UserRequest }) {
-  if (answer.outcome !== 'ok') return <span>{answer.answer}</span>;
   return (
     <>
       <strong data-testid="calculator-result">{answer.answer}</strong>
@@ -67,24 +76,36 @@ function Calculated({ answer }: { answer: UserRequest }) {
 
 /** Puts or gets a record, and shows its value and the datanodes that hold its replicas. */
 function RecordBox() {
-  const [key, setKey] = useState('greeting');
-  const [value, setValue] = useState('hello');
-  const request = useRecordRequest();
+  const {
+    input: { key, value },
+    request,
+  } = useRecordForm();
   const isLive = useIsLive();
   const canSend = useHasCluster() && isLive && key !== '';
   return (
     <form
       className={styles['box']}
       aria-label={t('record.title')}
-      onSubmit={onFormSubmit(() => canSend && fireAndForget(putRecord(key, value)))}
+      onSubmit={onFormSubmit(() => canSend && fireAndForget(putRecord()))}
     >
       <div className="row bottom">
-        <TextBox label={t('record.key')} value={key} onChange={setKey} w="clamp(90px, 10vw, 130px)" mono />
-        <TextBox label={t('record.value')} value={value} onChange={setValue} w="clamp(100px, 12vw, 150px)" />
+        <TextBox
+          label={t('record.key')}
+          value={key}
+          onChange={(text) => editRecord({ key: text })}
+          w="clamp(90px, 10vw, 130px)"
+          mono
+        />
+        <TextBox
+          label={t('record.value')}
+          value={value}
+          onChange={(text) => editRecord({ value: text })}
+          w="clamp(100px, 12vw, 150px)"
+        />
         <Button type="submit" disabled={!canSend}>
           {t('record.put')}
         </Button>
-        <Button disabled={!canSend} onClick={() => fireAndForget(getRecord(key))}>
+        <Button disabled={!canSend} onClick={() => fireAndForget(getRecord())}>
           {t('record.get')}
         </Button>
       </div>
@@ -95,16 +116,16 @@ function RecordBox() {
   );
 }
 
-function RecordResult({ answer }: { answer: UserRequest & { record?: RecordRead | null } }) {
-  if (answer.outcome !== 'ok') return <span>{answer.answer}</span>;
-  // `record` is undefined after a put, and null after a get that found nothing.
-  const { record } = answer;
+function RecordResult({ answer }: { answer: RecordResponse }) {
+  const { record, subject: key } = answer;
+  // The replicas move when a datanode dies, so they come from the shard's current view.
+  const replicas = useCluster(({ views }) => views[shardOf(key, views.length)]?.members) ?? answer.replicas;
   return (
     <>
       {record === undefined && <strong>{t('record.stored')}</strong>}
       {record === null && <span>{t('record.none')}</span>}
       {record && <strong data-testid="record-read">{record.value}</strong>}
-      {answer.replicas.length > 0 && <NodeChips nodes={answer.replicas} label={t('record.replicas')} />}
+      {answer.replicas.length > 0 && <NodeChips nodes={replicas} label={t('record.replicas')} />}
       <RequestDuration request={answer} />
     </>
   );
@@ -125,8 +146,10 @@ function ResponseLine<T extends UserRequest>({ request, label, hint, children }:
     <div className={styles['answer']} role="status" aria-label={label} data-tone={outcome}>
       {request.state === 'idle' && <span>{hint}</span>}
       {request.state === 'busy' && <span>{t('request.busy')}</span>}
-      {request.state === 'failed' && <Failed error={request.error} />}
-      {request.state === 'answered' && children(request.response)}
+      {request.state === 'waiting' && <span>{t('request.waiting', { monitor: request.monitor })}</span>}
+      {request.state === 'failed' && <span>{failureText(request.error, 'Orrery')}</span>}
+      {request.state === 'answered' &&
+        (outcome === 'ok' ? children(request.response) : <span>{requestFailureText(request.response)}</span>)}
     </div>
   );
 }
@@ -142,11 +165,6 @@ function RequestDuration({ request: { id, tookMs, curl } }: { request: UserReque
       <CopyCurl curl={curl} />
     </>
   );
-}
-
-function Failed({ error }: { error: OrreryError }) {
-  const { what, todo } = describeFailure(error);
-  return <span>{`${what} ${todo}`}</span>;
 }
 
 export const QuickActions = () => (

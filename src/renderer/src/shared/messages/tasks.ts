@@ -3,6 +3,11 @@ import type { Messages } from './i18n.ts';
 export const tasks = {
   'tasks.all-workers': ['All workers', 'Tous les workers', 'Todos los workers'],
   'request.busy': ['in flight', 'en cours', 'en curso'],
+  'request.waiting': [
+    'Waiting for the {monitor} to start…',
+    'En attente du démarrage du {monitor}…',
+    'Esperando a que arranque el {monitor}…',
+  ],
   'request.show': ['Show this request ({took})', 'Afficher cette requête ({took})', 'Mostrar esta petición ({took})'],
   'request.title': ['Request', 'Requête', 'Petición'],
   'request.hops': ['Request path', 'Chemin de la requête', 'Ruta de la petición'],

@@ -6,7 +6,7 @@ import type { JournalEvent } from '#core/shared/state/journal.ts';
 import { noteConnection } from './connection-store.ts';
 import { createFrameBatcher } from './frame-batcher.ts';
 import { applyEvents, loadSnapshot, clusterStore, prependEvents } from './cluster-store.ts';
-import { resetRequests } from './requests-store.ts';
+import { resetRequests } from '../quick-requests.ts';
 import { resetSamples, backfillBeats, recordSample, recordUsage } from './samples-store.ts';
 import { pruneSelection } from './selection-store.ts';
 import { isWindowIdle, onWake, IDLE_INTERVAL_MS } from './idle-store.ts';

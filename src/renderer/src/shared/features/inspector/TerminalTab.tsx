@@ -4,6 +4,7 @@ import { useEffect, useRef, useState } from 'react';
 import { toOrreryError } from '#protocol/errors.ts';
 import type { NodeSnapshot } from '#core/shared/state/cluster-snapshot.ts';
 import { getClient } from '../../bridge.ts';
+import { describeFailure } from '../../messages/describe-error.ts';
 import { t } from '../../messages/i18n.ts';
 import { fireAndForget } from '../../event-handlers.ts';
 import styles from './inspector.module.css';
@@ -74,7 +75,7 @@ async function connect(box: HTMLElement, node: string, kind: Kind, signal: Abort
       screen.write(hasTty ? push.text : push.text.replaceAll(/\r?\n/g, '\r\n'));
     }
   } catch (error) {
-    endMessage = toOrreryError(error).message;
+    endMessage = describeFailure(toOrreryError(error)).what;
   }
   if (!signal.aborted) screen.write(`\r\n${endMessage}\r\n`);
 }

@@ -9,6 +9,7 @@ import type { UserRequest } from '#core/shared/state/journal.ts';
 import { formatMs } from '#core/shared/format.ts';
 import { copyText } from '../../actions.ts';
 import { getClient } from '../../bridge.ts';
+import { requestFailureText } from '../../messages/describe-error.ts';
 import { t } from '../../messages/i18n.ts';
 import { NodeChip } from '../../parts/NodeChip.tsx';
 import { useFetched } from '../../parts/use-fetched.ts';
@@ -189,7 +190,7 @@ export function RequestDetails({ request }: { request: UserRequest }) {
         properties={[
           [t('field.kind'), t(`request.${kind}`)],
           [t('field.outcome'), t(`outcome.${outcome}`)],
-          [t('field.response'), answer === '' ? '–' : answer],
+          [t('field.response'), outcome === 'ok' ? answer || '–' : requestFailureText(request)],
           [t('field.took'), formatMs(tookMs)],
         ]}
       />

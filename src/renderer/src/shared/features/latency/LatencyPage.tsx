@@ -3,7 +3,7 @@ import { Button, Checkbox, NumberInput, SegmentedControl } from '@mantine/core';
 import { useCallback, useEffect, useMemo, useState, type ReactNode } from 'react';
 import { firstStepAfter, GROUPINGS, type Grouping, type LatencyHistory } from '#core/shared/latency/latency-history.ts';
 import type { TraceHead } from '#core/shared/latency/trace-query.ts';
-import { calculate, startDemoLoad } from '../../actions.ts';
+import { callPanel, startDemoLoad } from '../../actions.ts';
 import { getClient } from '../../bridge.ts';
 import { t } from '../../messages/i18n.ts';
 import { QuantileButtons } from '../../parts/QuantileButtons.tsx';
@@ -160,7 +160,9 @@ function NothingYet() {
   return (
     <EmptyState title={t('latency.none')} text={t('latency.none-text')}>
       <div className="row center">
-        <Button onClick={() => fireAndForget(calculate('6 * 7'))}>{t('latency.send-one')}</Button>
+        <Button onClick={() => fireAndForget(callPanel('tasks.calculate', { expression: '6 * 7' }))}>
+          {t('latency.send-one')}
+        </Button>
         <Button variant="filled" onClick={() => fireAndForget(startDemoLoad())}>
           {t('latency.send-many')}
         </Button>

@@ -10,6 +10,7 @@ import type { ScenarioResult } from '#core/shared/scenario/scenario-result.ts';
 import type { Scenario } from '#core/shared/scenario/scenario-schema.ts';
 import { callPanel, withErrorNotice } from '../../actions.ts';
 import { getClient } from '../../bridge.ts';
+import { describeFailure } from '../../messages/describe-error.ts';
 import { addFeed, keepReading } from '../../stores/feeds.ts';
 import { clusterStore } from '../../stores/cluster-store.ts';
 import { keepFresh } from '../../stores/keep-fresh.ts';
@@ -70,7 +71,7 @@ export function shownScenario({ id, text, origin, path }: Omit<ShownScenario, 's
   try {
     return { ...base, scenario: readScenario(text, id), problem: null };
   } catch (error) {
-    return { ...base, scenario: null, problem: toOrreryError(error).message };
+    return { ...base, scenario: null, problem: describeFailure(toOrreryError(error)).what };
   }
 }
 
@@ -79,7 +80,14 @@ export function shownScenario({ id, text, origin, path }: Omit<ShownScenario, 's
  * it cannot be saved over the real text.
  */
 export function tooLargeScenario(id: string): ShownScenario {
-  return { id, text: '', origin: 'file', path: null, scenario: null, problem: scenarioTooLarge(id).message };
+  return {
+    id,
+    text: '',
+    origin: 'file',
+    path: null,
+    scenario: null,
+    problem: describeFailure(scenarioTooLarge(id)).what,
+  };
 }
 
 /** Whether `project` is a relative path, rather than an absolute path or the name of a running project. */

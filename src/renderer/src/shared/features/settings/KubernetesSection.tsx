@@ -5,6 +5,7 @@ import type { KubernetesChoice, KubernetesState } from '#contract/kubernetes-sch
 import type { MachineCheck } from '#core/shared/doctor/findings.ts';
 import { callPanel } from '../../actions.ts';
 import { fireAndForget, onFormSubmit } from '../../event-handlers.ts';
+import { describeReported } from '../../messages/describe-error.ts';
 import { t } from '../../messages/i18n.ts';
 import { TextBox } from '../../ui/fields.tsx';
 import { Section } from '../../ui/layout.tsx';
@@ -23,7 +24,10 @@ export function KubernetesTarget() {
 }
 
 function NextTarget({ state: { next } }: { state: KubernetesState }) {
-  if ('error' in next) return <p className="hint">{`${next.error} ${next.todo}`}</p>;
+  if ('error' in next) {
+    const { what, todo } = describeReported(next);
+    return <p className="hint">{`${what} ${todo}`}</p>;
+  }
   const { context, namespace } = next.target;
   return <p className="hint">{t('kubernetes.target', { context, namespace })}</p>;
 }

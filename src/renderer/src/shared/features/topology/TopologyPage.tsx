@@ -2,6 +2,7 @@
 import { Progress, SegmentedControl } from '@mantine/core';
 import { use, useState } from 'react';
 import { formatElapsed } from '#core/shared/format.ts';
+import { describeReported } from '../../messages/describe-error.ts';
 import { t } from '../../messages/i18n.ts';
 import { Slots } from '../../parts/slots.ts';
 import { useNowMs } from '../../stores/clock-store.ts';
@@ -56,7 +57,7 @@ function StartFailureBanner() {
   return (
     <div className="banner" data-tone="error" role="alert">
       <span>
-        {failure.reason} {t('projects.fix')}
+        {describeReported({ ...failure, error: failure.reason }).what} {t('projects.fix')}
       </span>
     </div>
   );
