@@ -1,7 +1,8 @@
 /** Tests what a real master reports about programs that only send requests, and about invalid requests. */
 import { once } from 'node:events';
-import { connect } from 'node:net';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { createServer } from 'node:http';
+import { connect, type AddressInfo } from 'node:net';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import type { ExternalStep } from '../../../shared/protocol/external.ts';
 import type { StreamLine } from '../../../shared/protocol/stream.ts';
 import { LOAD_HEADER } from '../../../shared/protocol/balancing.ts';
@@ -116,4 +117,16 @@ test("a line client's unterminated line, complete line and quit are reported", a
   await told((step) => line(step) && step.ok);
   socket.resume().write('quit\n');
   await Promise.all([once(socket, 'close'), told(({ step }) => step === 'quit')]);
+});
+
+test('a failed registration reports the last response, not the health check that its deadline cut short', async () => {
+  let checks = 0;
+  const worker = createServer((_, response) => {
+    if (++checks === 1) response.writeHead(404).end();
+  });
+  onTestFinished(() => void worker.close().closeAllConnections());
+  await once(worker.listen(0, '127.0.0.1'), 'listening');
+  const peer = `http://127.0.0.1:${(worker.address() as AddressInfo).port}`;
+  expect((await send('/register-slave', JSON.stringify({ webhook_url: peer }))).status).toBe(503);
+  expect((await told((step) => step.peer === peer)).reason).toContain('it answered 404');
 });
