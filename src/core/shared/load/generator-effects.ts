@@ -54,13 +54,18 @@ export function survives({ threshold, verdict, high }: ThresholdResult, run: Aff
   if (verdict === 'fail') return failsByErrors(threshold, run) || failsByLatency(threshold, run);
   if (!areCountsExact(run.plan, run.invalid)) return false;
   if (threshold.metric === 'errors') return true;
+  if (verdict === 'inconclusive') return hasTooFewRequests(threshold, run);
   // A lagging closed loop sends fewer requests, which can flatter the target by any amount.
-  if (verdict !== 'pass' || high === null || run.plan.loop.kind === 'closed') return false;
+  if (high === null || run.plan.loop.kind === 'closed') return false;
   return high + addedDelayMs(run.plan, run.seconds, threshold.quantile) < threshold.limitMs;
 }
 
 const fails = (threshold: Threshold, population: Population): boolean =>
   evaluateThreshold(threshold, population, FULLY_OBSERVED).result.verdict === 'fail';
+
+function hasTooFewRequests(threshold: Threshold, { population }: AffectedRun): boolean {
+  return evaluateThreshold(threshold, population, FULLY_OBSERVED).inconclusiveReason === 'too-few-requests';
+}
 
 /** The best case for the target: every request that it did not provably fail succeeded at once. */
 function failsByErrors(threshold: Threshold, run: AffectedRun): boolean {

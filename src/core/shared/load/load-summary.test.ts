@@ -127,6 +127,11 @@ describe('the verdict', () => {
     });
   });
 
+  test('on too few requests is inconclusive, with or without lag', () => {
+    const plan = { loop: OPEN(10), durationMs: 2_000, thresholds: limit(0.95, 500) };
+    expect(measure(plan, fast, () => 30).inconclusive).toEqual(['too-few-requests']);
+  });
+
   test('without thresholds is invalid only if lag is a notable part of the latency', () => {
     const lagging = (server: VirtualServer) => measure({ loop: OPEN(100), durationMs: 5_000 }, server, () => 9).verdict;
     expect([lagging(fast), lagging((at) => ({ doneMs: at + 2_000 }))]).toEqual(['invalid', 'none']);

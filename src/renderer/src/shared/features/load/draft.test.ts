@@ -2,6 +2,8 @@ import { describe, expect, test } from 'vitest';
 import { loadPlan } from '#core/shared/load/plan-schema.ts';
 import { DEFAULT_NODES } from '#core/shared/doctor/preflight.ts';
 import { peakRate } from '#core/shared/load/arrival-schedule.ts';
+import { summarise } from '#core/shared/load/load-summary.ts';
+import { runVirtually } from '#core/shared/load/virtual-run.testing.ts';
 import {
   BEGINNER_PRESETS,
   draftOf,
@@ -85,6 +87,13 @@ describe('the presets', () => {
     if (plan?.target.kind !== 'sync' || plan.loop.kind !== 'open') throw new Error(`${preset} submits no tasks`);
     return (peakRate(plan.loop, plan.durationMs) * (plan.target.work?.serviceMs ?? 0)) / 1_000;
   }
+
+  test.each(['gentle', 'busy', 'row'] as const)('%s sends enough requests for a healthy target to pass', (preset) => {
+    const { plan, seconds } = runVirtually(readDraft(presetDraft(preset), 'seed').plan ?? {}, (at) => ({
+      doneMs: at + 5,
+    }));
+    expect(summarise(plan, seconds).verdict).toBe('pass');
+  });
 
   test('the smoke test fits one worker', () => {
     expect(busyWorkers('gentle')).toBeLessThan(0.7);

@@ -95,7 +95,8 @@ export const FIRST_DRAFT: Draft = {
   duration: '30s',
   warmup: '',
   timeout: '10s',
-  thresholds: 'p95<500ms, errors<1%',
+  // 300 requests are too few to show that under 1 % fail.
+  thresholds: 'p95<500ms, errors=0',
   name: '',
   quitAtEnd: false,
 };
@@ -114,9 +115,11 @@ const SEQUENTIAL: Partial<Draft> = {
   thresholds: 'errors<1%',
 };
 
+const ONE_MINUTE: Partial<Draft> = { duration: '60s', thresholds: 'p95<500ms, errors<1%' };
+
 const PRESET_DRAFTS: Record<Preset, Partial<Draft>> = {
   gentle: {},
-  busy: { rate: '45', duration: '60s' },
+  busy: { ...ONE_MINUTE, rate: '45' },
   break: { shape: 'ramp', duration: '60s', warmup: '0s', thresholds: '' },
   row: SEQUENTIAL,
   'row-quit': { ...SEQUENTIAL, quitAtEnd: true },
@@ -128,8 +131,8 @@ const PRESET_DRAFTS: Record<Preset, Partial<Draft>> = {
     thresholds: 'p95<500ms',
     shapeArguments: { ...FIRST_DRAFT.shapeArguments, step: '50@30s,100@60s' },
   },
-  spike: { rate: '20', shape: 'spike', duration: '60s' },
-  records: { target: 'record-put', rate: '200', duration: '60s' },
+  spike: { ...ONE_MINUTE, rate: '20', shape: 'spike' },
+  records: { ...ONE_MINUTE, target: 'record-put', rate: '200' },
 };
 
 /** A project's endpoint is usually much faster than the presets' task. */
