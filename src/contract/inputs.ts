@@ -154,6 +154,8 @@ export const recordQuery = z.strictObject({
   prefix: z.string().max(512),
   /** Only keys that contain this substring. */
   contains: z.string().max(512).default(''),
+  /** Only records whose key or text value contains this, ignoring case and accents. */
+  search: z.string().max(512).default(''),
   after: z.string().nullable(),
   limit: z.number().int().min(1).max(LIST_LIMIT_MAX),
   values: z.boolean().default(false),

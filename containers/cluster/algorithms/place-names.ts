@@ -1,4 +1,5 @@
 /** Place names: normalisation, slugs for record keys, and disambiguation. */
+import { foldText } from './fold-text.ts';
 
 export type GeoPlace = {
   city: string;
@@ -15,30 +16,12 @@ const EARTH_RADIUS_KM = 6_371;
 /** When a query includes coordinates, a city must be within this distance of them to match. */
 const NEAR_KM = 100;
 
-/** ASCII replacements for the letters that Unicode does not decompose into a base letter and an accent. */
-const PLAIN: Record<string, string> = {
-  ß: 'ss',
-  æ: 'ae',
-  œ: 'oe',
-  ø: 'o',
-  ł: 'l',
-  đ: 'd',
-  ð: 'd',
-  þ: 'th',
-  ı: 'i',
-};
-
 /**
  * Converts a name to a slug: lower case, no accents or punctuation, and words joined by hyphens (`São Paulo` becomes
  * `sao-paulo`). Letters of non-Latin scripts are kept.
  */
 export function placeSlug(name: string): string {
-  return name
-    .normalize('NFKD')
-    .replaceAll(/[\u0300-\u036f]/g, '')
-    .normalize('NFC')
-    .toLowerCase()
-    .replaceAll(/[ßæœøłđðþı]/g, (letter) => PLAIN[letter] ?? letter)
+  return foldText(name)
     .replaceAll(/[^\p{L}\p{M}\p{N}]+/gu, '-')
     .replaceAll(/^-+|-+$/g, '')
     .slice(0, SLUG_LENGTH_MAX);

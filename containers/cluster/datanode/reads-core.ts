@@ -13,6 +13,7 @@ import type { StoreResponse, ListRequest } from '../protocol/store-messages.ts';
 import { compareKeys } from '../protocol/record-limits.ts';
 import type { WriteEntry } from '../protocol/record-codec.ts';
 import type { PrimaryState, ListOperation, PendingRead, RequestToken } from './lead-state.ts';
+import { recordMatcher, SEARCH_BYTES_MAX, searchCostOf } from './record-search.ts';
 import { hasValidChecksum, reportDamage } from './scrub-core.ts';
 import type { Shard } from './shard-state.ts';
 import type { DatanodeOutbox } from './types.ts';
@@ -194,6 +195,7 @@ function finishList(out: DatanodeOutbox, list: ListOperation, shard: number): vo
 /** Merges the records of the served shards into one page. The client requests the shards in `missing` again. */
 function buildPage(out: DatanodeOutbox, { request, served, missing }: ListOperation): StoreResponse {
   const candidates: WriteEntry[] = [];
+  const stops: string[] = [];
   for (const number of served) {
     const shard = out.state.shards.get(number);
     // Report the shard as missing if this node is no longer its primary. The view may have changed since the followers
@@ -202,8 +204,8 @@ function buildPage(out: DatanodeOutbox, { request, served, missing }: ListOperat
       missing.push(number);
       continue;
     }
-    const matches: WriteEntry[] = [];
-    collect(shard, request, matches);
+    const { matches, stoppedAt } = collect(shard, request, SEARCH_BYTES_MAX / served.length);
+    if (stoppedAt !== null) stops.push(stoppedAt);
     const damaged = request.withValues ? matches.filter((entry) => !hasValidChecksum(entry)) : [];
     for (const { key } of damaged) {
       reportDamage(out, shard, key);
@@ -223,11 +225,17 @@ function buildPage(out: DatanodeOutbox, { request, served, missing }: ListOperat
     entries.push(entry);
   }
   const sizes = entries.map((entry) => entry.valueBytes);
-  return { t: 'page', entries, sizes, more: entries.length < candidates.length, missing };
+  const page = { t: 'page', entries, sizes, more: entries.length < candidates.length, missing } as const;
+  const [searchedTo] = stops.sort(compareKeys);
+  return searchedTo === undefined ? page : { ...page, searchedTo };
 }
 
-/** Collects the shard's first limit + 1 live records after `after` whose keys match `prefix` and `contains`. */
-function collect(shard: Shard, { prefix, contains = '', after, limit }: ListRequest, into: WriteEntry[]): void {
+/**
+ * Collects the shard's first limit + 1 live records after `after` that match the request. A search ends early once it
+ * has cost `searchBytes`; `stoppedAt` is then the last key that it examined.
+ */
+function collect(shard: Shard, request: ListRequest, searchBytes: number) {
+  const { prefix, contains = '', search = '', after, limit } = request;
   shard.sortedKeys ??= [...shard.records.values()]
     .filter((entry) => !entry.isDelete)
     .map((entry) => entry.key)
@@ -244,10 +252,17 @@ function collect(shard: Shard, { prefix, contains = '', after, limit }: ListRequ
     if (isBefore) low = middle + 1;
     else high = middle;
   }
-  for (let at = low; at < keys.length && into.length <= limit; at++) {
+  const isMatch = search === '' ? null : recordMatcher(search);
+  const matches: WriteEntry[] = [];
+  let spentBytes = 0;
+  for (let at = low; at < keys.length && matches.length <= limit; at++) {
     const key = keys[at] ?? '';
-    if (!key.startsWith(prefix)) return;
+    if (!key.startsWith(prefix)) break;
+    if (spentBytes >= searchBytes) return { matches, stoppedAt: keys[at - 1] ?? null };
     const entry = key.includes(contains) ? shard.records.get(key) : undefined;
-    if (entry !== undefined) into.push(entry);
+    if (entry === undefined) continue;
+    if (isMatch !== null) spentBytes += searchCostOf(entry);
+    if (isMatch?.(entry) ?? true) matches.push(entry);
   }
+  return { matches, stoppedAt: null };
 }

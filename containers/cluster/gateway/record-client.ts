@@ -68,11 +68,10 @@ export class RecordClient {
     const pages = await this.#pages(query, deadlineMs, trace);
     // Each node returns its own page, which may be truncated. The merged page must end where the earliest truncated
     // page ends, or it would skip keys.
-    let frontier: string | null = null;
-    for (const { entries, more } of pages) {
-      const last = entries.at(-1)?.key;
-      if (more && last !== undefined && (frontier === null || compareKeys(last, frontier) < 0)) frontier = last;
-    }
+    const [frontier = null] = pages
+      .flatMap(({ entries, more, searchedTo }) => [more ? entries.at(-1)?.key : undefined, searchedTo])
+      .filter((key) => key !== undefined)
+      .sort(compareKeys);
     const records: ListedRecord[] = [];
     for (const { entries, sizes } of pages) {
       for (const [at, entry] of entries.entries()) {
@@ -81,9 +80,9 @@ export class RecordClient {
       }
     }
     records.sort((a, b) => compareKeys(a.entry.key, b.entry.key));
-    const isMore = frontier !== null || records.length > query.limit;
-    records.length = Math.min(records.length, query.limit);
-    return { records, next: isMore ? (records.at(-1)?.entry.key ?? null) : null };
+    if (records.length <= query.limit) return { records, next: frontier };
+    records.length = query.limit;
+    return { records, next: records.at(-1)?.entry.key ?? null };
   }
 
   /**

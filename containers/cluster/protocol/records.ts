@@ -20,6 +20,11 @@ export const recordListQuery = z.strictObject({
   prefix: z.string().default(''),
   /** Only keys that contain this substring. */
   contains: z.string().default(''),
+  /**
+   * Only records whose key or text value contains this, ignoring case and accents. A page of a search may be short or
+   * empty before the end.
+   */
+  search: z.string().default(''),
   /** Only keys after this one, in UTF-8 byte order. */
   after: z.string().default(''),
   limit: z.coerce.number().int().min(1).max(LIST_LIMIT_MAX).default(LIST_LIMIT_DEFAULT),

@@ -51,6 +51,8 @@ export type ListRequest = Traced & {
   prefix: string;
   /** Only keys that contain this substring; absent or empty matches all. */
   contains?: string;
+  /** Only records whose key or text value contains this, ignoring case and accents. */
+  search?: string;
   after: string;
   limit: number;
   withValues: boolean;
@@ -75,9 +77,10 @@ export type StoreResponse = { spans?: TraceSpan[] } &
     | { t: 'absent' }
     /**
      * A page of records, packed in the frame's body. Values are omitted unless requested; `sizes` has their lengths.
-     * `missing` lists the requested shards that this node could not serve.
+     * `missing` lists the requested shards that this node could not serve. `searchedTo` is set if a search ended early:
+     * matches after that key may be absent.
      */
-    | { t: 'page'; entries: WriteEntry[]; sizes: number[]; more: boolean; missing: number[] }
+    | { t: 'page'; entries: WriteEntry[]; sizes: number[]; more: boolean; missing: number[]; searchedTo?: string }
     /** The request was not applied, and a retry would be rejected too. */
     | { t: 'refused'; code: ErrorCode; details: ErrorDetails }
     /**

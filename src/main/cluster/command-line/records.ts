@@ -14,7 +14,7 @@ import { withFile } from '../../shared/command-line/user-files.ts';
 import { wholeNumber } from '../../shared/command-line/whole-number.ts';
 
 type PutOptions = { file?: string; type?: string; ifVersion?: number | 'absent' | null };
-type ListOptions = { prefix: string; contains: string; limit: number; json?: true };
+type ListOptions = { prefix: string; contains: string; search: string; limit: number; json?: true };
 
 export function addRecordsCommands(program: Command, act: RunAction): void {
   const records = program.command('records').description('read and write the records of the running cluster');
@@ -48,6 +48,7 @@ export function addRecordsCommands(program: Command, act: RunAction): void {
     .description('list records by key: key, version, bytes, content type, time written')
     .option('--prefix <text>', 'only keys with this prefix', '')
     .option('--contains <text>', 'only keys that contain this text', '')
+    .option('--search <text>', 'only records with this text in their key or value, ignoring case and accents', '')
     .option('--limit <n>', 'maximum number of records', wholeNumber(1, 1_000_000), 1_000)
     .option('--json', 'print them as JSON')
     .action((options: ListOptions) => act((ports) => listRecords(ports, options)));

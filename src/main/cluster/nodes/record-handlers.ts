@@ -44,9 +44,10 @@ export function recordHandlers(
         sendUserRequest(params, (response) => ({ answer: '', replicas: recordMetadata(response).replicas })),
       );
     },
-    async 'records.list'({ prefix, contains, after, limit, values }) {
+    async 'records.list'({ prefix, contains, search, after, limit, values }) {
       const params = new URLSearchParams({ prefix, limit: String(limit) });
       if (contains !== '') params.set('contains', contains);
+      if (search !== '') params.set('search', search);
       if (after !== null) params.set('after', after);
       if (values) params.set('values', 'base64');
       return getJson(headnode().base, `/records?${params.toString()}`);

@@ -237,14 +237,18 @@ describe('records', () => {
 
   test('list: forwards the query, and rejects with the node’s error', async () => {
     json(200, { records: [], next: 'b' });
-    expect(await panel['records.list']({ prefix: 'a b', contains: 'ü', after: 'k&', limit: 5, values: true })).toEqual({
+    expect(
+      await panel['records.list']({ prefix: 'a b', contains: 'ü', search: 'é', after: 'k&', limit: 5, values: true }),
+    ).toEqual({
       records: [],
       next: 'b',
     });
-    expect(seen[0]?.line).toBe('GET /records?prefix=a+b&limit=5&contains=%C3%BC&after=k%26&values=base64');
+    expect(seen[0]?.line).toBe(
+      'GET /records?prefix=a+b&limit=5&contains=%C3%BC&search=%C3%A9&after=k%26&values=base64',
+    );
     json(503, new OrreryError('starting', { node: 'headnode' }).toBody());
     await expect(
-      panel['records.list']({ prefix: '', contains: '', after: null, limit: 5, values: false }),
+      panel['records.list']({ prefix: '', contains: '', search: '', after: null, limit: 5, values: false }),
     ).rejects.toMatchObject({
       code: 'starting',
     });
