@@ -42,6 +42,14 @@ test('a worker looks up a city, datanodes store it, and the window shows the tra
       expect(await weather.way.getByTestId('way-from').innerText()).toBe('from the master’s cache');
     }).toPass();
     await expect(weather.age).toHaveText(/^\d+(\.\d)? s ago$/);
+    await expect(weather.way.getByRole('listitem')).toHaveText([/^master responds from its cache/]);
+  });
+
+  await test.step('coordinates name a place too', async () => {
+    await weather.lookUp('95, 2');
+    await expect(window.page.getByRole('search').getByRole('alert')).toContainText('latitude (−90 to 90)');
+    await weather.lookUp('48.85, 2.35');
+    await weather.expectFound('48.85,2.35');
   });
 });
 
@@ -56,6 +64,10 @@ test('several cities are compared, on the chart and in the table', async ({ wind
     await weather.current.getByRole('button', { name: 'Texas, United States' }).click();
     await expect(weather.current).toContainText('Texas, United States');
     await expect(weather.record).toContainText('weather/paris-us-texas/');
+    const legend = window.page.getByRole('region', { name: 'Stored history' }).getByText(/^Paris/);
+    await expect(legend).toHaveText(['Paris, France', 'Paris, United States']);
+    await weather.comparing('Paris, France').click();
+    await expect(legend).toHaveText(['Paris, United States']);
   });
 
   await test.step('a suggestion is chosen with the keyboard', async () => {

@@ -1,17 +1,18 @@
 /** Shows the result of the last lookup: the weather, or an error with the last known weather. */
 import { Button, Loader, Skeleton } from '@mantine/core';
 import { IconAlertTriangle } from 'virtual:icons';
+import type { OrreryError } from '#protocol/errors.ts';
 import { OPEN_METEO_ATTRIBUTION, type WeatherSource } from '#protocol/weather-limits.ts';
 import type { WeatherResponse, WeatherErrorResponse } from '#protocol/weather.ts';
 import type { WeatherLookupResult, WeatherLookupInput, WeatherSeen } from '#contract/weather-schema.ts';
 import { formatElapsed, formatMs } from '#core/shared/format.ts';
-import { failureText } from '../../shared/messages/describe-error.ts';
+import { describeReported, failureText, requestFailureText } from '../../shared/messages/describe-error.ts';
 import { t } from '../messages/i18n.ts';
 import { NodeChip, NodeChips } from '../../shared/parts/NodeChip.tsx';
 import { fireAndForget } from '../../shared/event-handlers.ts';
 import { useNowMs } from '../../shared/stores/clock-store.ts';
 import { selectRequest } from '../../shared/stores/selection-store.ts';
-import { chooseSource, lookUp, useSource, useWeather } from './weather-store.ts';
+import { chooseSource, lookUp, useWeather } from './weather-store.ts';
 import { PropertyList } from '../../shared/ui/PropertyList.tsx';
 import { toneOf } from '../../shared/ui/StateText.tsx';
 import { EmptyState, Section } from '../../shared/ui/layout.tsx';
@@ -19,30 +20,40 @@ import { formatClock } from '../../shared/ui/format-clock.ts';
 import { skyOf } from './sky.ts';
 import { formatTemperature } from './temperature.ts';
 
-export function CurrentWeather() {
+type Stored = { seen: readonly WeatherSeen[] | undefined; error: OrreryError | null };
+
+export function CurrentWeather({ isSourceFixed, ...stored }: Stored & { isSourceFixed: boolean }) {
   const lookup = useWeather((state) => state.lookup);
   switch (lookup.state) {
     case 'idle':
-      return <LastSeen />;
+      return <LastSeen {...stored} />;
     case 'busy':
       return (
         <div className="row center pad dim" role="status">
           <Loader size="sm" aria-hidden="true" />
-          <span>{t('weather.busy', { city: lookup.query.city ?? '' })}</span>
+          <span>
+            {t('weather.busy', { city: lookup.query.city ?? `${lookup.query.latitude}, ${lookup.query.longitude}` })}
+          </span>
         </div>
       );
     case 'failed':
       return <LookupFailure query={lookup.query} text={failureText(lookup.error, 'Orrery')} refusal={null} />;
     case 'done':
-      return <Outcome query={lookup.query} result={lookup.result} atMs={lookup.atMs} />;
+      return <Outcome query={lookup.query} result={lookup.result} atMs={lookup.atMs} isSourceFixed={isSourceFixed} />;
   }
 }
 
 /** Shows the stored weather of the most recently looked-up city. Used until this window makes its first lookup. */
-function LastSeen() {
+function LastSeen({ seen, error }: Stored) {
   const nowMs = useNowMs(1_000);
-  const seen = useWeather((state) => state.seen);
-  if (seen === null) return <Skeleton height={120} />;
+  if (seen === undefined)
+    return error === null ? (
+      <Skeleton height={120} />
+    ) : (
+      <p className="pad" role="alert">
+        {failureText(error, 'headnode')}
+      </p>
+    );
   const [newest] = seen;
   if (newest === undefined) return <EmptyState title={t('weather.none')} text={t('weather.none-text')} />;
   const age = formatElapsed(nowMs - Date.parse(newest.observed_at));
@@ -54,21 +65,23 @@ function LastSeen() {
   );
 }
 
-type OutcomeProps = { query: WeatherLookupInput; result: WeatherLookupResult; atMs: number };
+type OutcomeProps = { query: WeatherLookupInput; result: WeatherLookupResult; atMs: number; isSourceFixed: boolean };
 
-function Outcome({ query, result: { answer, refusal, request }, atMs }: OutcomeProps) {
+function Outcome({ query, result: { answer, refusal, request }, atMs, isSourceFixed }: OutcomeProps) {
   if (answer !== null) return <Weather answer={answer} atMs={atMs} />;
   if (refusal?.code === 'unknown-city') {
+    const { what, todo } = describeReported(refusal);
     return (
       <div className="pad" role="alert">
         <h3>{t('weather.not-found')}</h3>
-        <p className="dim">{`${refusal.error} ${refusal.todo}`}</p>
+        <p className="dim">{`${what} ${todo}`}</p>
       </div>
     );
   }
   // Without a structured error, show the request's own response text.
-  const text = refusal === null ? request.answer : refusal.error;
-  return <LookupFailure query={query} text={text} refusal={refusal} atMs={atMs} />;
+  const text = refusal === null ? requestFailureText(request) : describeReported(refusal).what;
+  const canOfferDemo = refusal?.offer !== undefined && !isSourceFixed;
+  return <LookupFailure query={query} text={text} refusal={refusal} atMs={atMs} canOfferDemo={canOfferDemo} />;
 }
 
 type LookupFailureProps = {
@@ -76,13 +89,10 @@ type LookupFailureProps = {
   text: string;
   refusal: WeatherErrorResponse | null;
   atMs?: number;
+  canOfferDemo?: boolean;
 };
 
-function LookupFailure({ query, text, refusal, atMs = 0 }: LookupFailureProps) {
-  // The error has an `offer` if the cluster suggests switching to demo data. Switching is impossible if the cluster's
-  // configuration sets the weather source (`isFixed`).
-  const { isFixed } = useSource();
-  const canOfferDemo = refusal?.offer !== undefined && !isFixed;
+function LookupFailure({ query, text, refusal, atMs = 0, canOfferDemo = false }: LookupFailureProps) {
   return (
     <div className="stack pad">
       <div className="alert" role="alert">
@@ -251,8 +261,17 @@ export function LookupTrace() {
   );
 }
 
-/** Lists the steps of `way`, the request's path through the cluster. */
+/** Lists the steps of `way`. Those of a cached or shared reading belong to the request that fetched it. */
 function Steps({ answer: { way, source } }: { answer: WeatherResponse }) {
+  if (way.from !== 'source') {
+    return (
+      <ol className="story pad">
+        <li>
+          <NodeChip node="master" /> {t(`weather.path.master-${way.from}`)}
+        </li>
+      </ol>
+    );
+  }
   const calledOpenMeteo = source === 'open-meteo' && way.worker !== null;
   return (
     <ol className="story pad">

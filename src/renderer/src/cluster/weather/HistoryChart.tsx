@@ -3,9 +3,12 @@ import { formatClock, formatDay } from '../../shared/ui/format-clock.ts';
 import { useElementSize } from '@mantine/hooks';
 import { CartesianGrid, Line, LineChart, Tooltip, XAxis, YAxis } from 'recharts';
 import type { WeatherPoint } from '#protocol/weather-record.ts';
+import type { WeatherSeen } from '#contract/weather-schema.ts';
 import { fixed } from '#core/shared/format.ts';
 import { describeFailure } from '../../shared/messages/describe-error.ts';
 import { t } from '../messages/i18n.ts';
+import { shortName } from './place-labels.ts';
+import { useHistories } from './use-stored-weather.ts';
 import { useWeather } from './weather-store.ts';
 import { legendStyle } from '../../shared/ui/canvas.ts';
 import { Section } from '../../shared/ui/layout.tsx';
@@ -33,19 +36,17 @@ const TOOLTIP = {
   isAnimationActive: false,
 } as const;
 
-export function HistoryChart() {
-  const compared = useWeather((state) => state.compared);
-  const histories = useWeather((state) => state.histories);
-  const failed = useWeather((state) => state.historyFailed);
-  const seen = useWeather((state) => state.seen);
-  const names = compared.map((slug) => seen?.find((city) => city.slug === slug)?.city ?? slug);
-  const charted = compared.flatMap((slug) => histories[slug] ?? []);
+export function HistoryChart({ seen, compared }: { seen: readonly WeatherSeen[]; compared: readonly string[] }) {
+  const { value: histories, error: failed } = useHistories(compared);
+  const names = compared.map((slug) => {
+    const place = seen.find((city) => city.slug === slug);
+    return place === undefined ? slug : shortName(place, seen);
+  });
+  const charted = compared.flatMap((slug) => histories?.get(slug) ?? []);
   const stored = charted.reduce((sum, history) => sum + history.stored, 0);
   const source = charted[0]?.servedFrom ?? 'records';
   const hasDemoData = charted.some((history) => history.points.some(({ source }) => source === 'demo'));
-  const points: Record<string, WeatherPoint[]> = Object.fromEntries(
-    compared.map((slug) => [slug, histories[slug]?.points ?? []]),
-  );
+  const points = new Map(compared.map((slug) => [slug, histories?.get(slug)?.points ?? []]));
   return (
     <Section title={t('weather.history')} aside={<Legend names={names} />}>
       {failed !== null && (
@@ -53,12 +54,12 @@ export function HistoryChart() {
           {t('weather.history-failed')} {describeFailure(failed).what}
         </p>
       )}
-      {stored === 0 && failed === null && <p className="pad dim small">{t('weather.history-none')}</p>}
+      {compared.length === 0 && <p className="pad dim small">{t('weather.history-none')}</p>}
       {stored > 0 && (
         <>
           <Lines points={points} names={names} />
           <p className="pad dim small" data-testid="history-from">
-            {t('weather.history-from', { shown: shownCount(points), stored, source })}{' '}
+            {t('weather.history-from', { shown: shownCount(Object.fromEntries(points)), stored, source })}{' '}
             {hasDemoData && t('weather.history-demo')}
           </p>
         </>
@@ -71,7 +72,7 @@ function Legend({ names }: { names: readonly string[] }) {
   return (
     <span className="legend">
       {names.map((name, at) => (
-        <span key={name} className="drawn" style={legendStyle(lineStyleOf(at).colour, lineStyleOf(at).border)}>
+        <span key={at} className="drawn" style={legendStyle(lineStyleOf(at).colour, lineStyleOf(at).border)}>
           {name}
         </span>
       ))}
@@ -79,12 +80,12 @@ function Legend({ names }: { names: readonly string[] }) {
   );
 }
 
-type LinesProps = { points: Record<string, WeatherPoint[]>; names: readonly string[] };
+type LinesProps = { points: ReadonlyMap<string, readonly WeatherPoint[]>; names: readonly string[] };
 
 function Lines({ points, names }: LinesProps) {
   const { ref, width } = useElementSize();
   const unit = useWeather((state) => state.unit);
-  const rows = chartRows(points, unit);
+  const rows = chartRows(Object.fromEntries(points), unit);
   const spanMs = (rows.at(-1)?.['atMs'] ?? 0) - (rows[0]?.['atMs'] ?? 0);
   const tick = (atMs: number): string =>
     `${spanMs > DAY_MS ? `${formatDay(atMs)} ` : ''}${formatClock(atMs).slice(0, spanMs > SECONDS_SHOWN_BELOW_MS ? 5 : 8)}`;
@@ -108,7 +109,7 @@ function Lines({ points, names }: LinesProps) {
             labelFormatter={(atMs) => `${formatDay(Number(atMs))} ${formatClock(Number(atMs))}`}
             formatter={(value) => `${fixed(Number(value), 1)} °${unit}`}
           />
-          {Object.keys(points).map((slug, at) => (
+          {[...points].map(([slug, { length }], at) => (
             <Line
               key={slug}
               dataKey={columnOf(slug)}
@@ -117,7 +118,7 @@ function Lines({ points, names }: LinesProps) {
               stroke={`var(--${lineStyleOf(at).colour})`}
               strokeDasharray={lineStyleOf(at).dash}
               strokeWidth={1.75}
-              dot={(points[slug]?.length ?? 0) < 30 ? { r: 2.5, strokeDasharray: '0' } : false}
+              dot={length < 30 ? { r: 2.5, strokeDasharray: '0' } : false}
               isAnimationActive={false}
               connectNulls
             />

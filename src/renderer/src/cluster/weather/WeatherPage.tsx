@@ -3,27 +3,28 @@ import { Autocomplete, Button, PasswordInput, SegmentedControl } from '@mantine/
 import { useEffect, useMemo, useState } from 'react';
 import { IconSearch } from 'virtual:icons';
 import { suggestCities } from '#containers/cluster/algorithms/demo-cities.ts';
-import { CITY_LENGTH_MAX, WEATHER_SOURCES } from '#protocol/weather-limits.ts';
+import { foldText } from '#containers/cluster/algorithms/fold-text.ts';
+import { CITY_LENGTH_MAX, WEATHER_SOURCES, type WeatherSource } from '#protocol/weather-limits.ts';
+import type { MirrorStatus } from '#protocol/weather-record.ts';
 import type { WeatherSeen } from '#contract/weather-schema.ts';
+import { readCoordinates } from '#core/cluster/weather/coordinates.ts';
 import { formatElapsed } from '#core/shared/format.ts';
 import { withErrorNotice } from '../../shared/actions.ts';
 import { t } from '../messages/i18n.ts';
 import { fireAndForget, onFormSubmit } from '../../shared/event-handlers.ts';
 import { useNowMs } from '../../shared/stores/clock-store.ts';
-import { repeat } from '../../shared/stores/idle-store.ts';
 import {
   chooseSource,
   chooseUnit,
   compare,
   loadChoices,
   lookUp,
-  readHistories,
-  refresh,
   setMirror,
   UNITS,
-  useSource,
   useWeather,
 } from './weather-store.ts';
+import { useCompared, useOverview, useSeen, useSource, type SourceChoice } from './use-stored-weather.ts';
+import { qualifiedName, shortName } from './place-labels.ts';
 import { RowButton, Table } from '../../shared/ui/Table.tsx';
 import { CheckboxField } from '../../shared/ui/fields.tsx';
 import { Page, Section } from '../../shared/ui/layout.tsx';
@@ -32,45 +33,43 @@ import { HistoryChart } from './HistoryChart.tsx';
 import { skyOf } from './sky.ts';
 import { formatTemperature } from './temperature.ts';
 
-const REFRESH_EVERY_MS = 10_000;
+const NONE: readonly WeatherSeen[] = [];
 
 export function WeatherPage() {
-  const compared = useWeather((state) => state.compared.join(' '));
-  const hasCities = useWeather(({ seen }) => seen !== null && seen.length > 0);
-  useEffect(() => {
-    fireAndForget(loadChoices());
-    fireAndForget(refresh());
-    return repeat(() => fireAndForget(refresh()), REFRESH_EVERY_MS);
-  }, []);
-  useEffect(() => fireAndForget(readHistories()), [compared]);
+  const { value: stored, error } = useSeen();
+  const seen = stored ?? NONE;
+  const compared = useCompared(seen);
+  const overview = useOverview();
+  const choice = useSource(overview.value);
+  useEffect(() => fireAndForget(loadChoices()), []);
   return (
     <Page title={t('page.weather')} text={t('weather.text')}>
       <div className="row wide-gap between">
-        <CitySearch />
-        <Choices />
+        <CitySearch seen={seen} source={choice.source} />
+        <Choices {...choice} />
       </div>
       <div className="split">
         <div className="stack">
           <Section title={t('weather.current')}>
             <div className="stack">
-              <CurrentWeather />
+              <CurrentWeather seen={stored} error={error} isSourceFixed={choice.isFixed} />
             </div>
           </Section>
           <LookupTrace />
         </div>
         <div className="stack">
-          {hasCities && <HistoryChart />}
-          {hasCities ? <SeenTable /> : <ExampleCities />}
-          <MirrorBox />
+          {seen.length > 0 && <HistoryChart seen={seen} compared={compared} />}
+          {seen.length > 0 && <SeenTable seen={seen} compared={compared} />}
+          {stored?.length === 0 && <ExampleCities source={choice.source} />}
+          <MirrorBox mirror={overview.value?.mirror} onChange={overview.refresh} />
         </div>
       </div>
     </Page>
   );
 }
 
-function Choices() {
+function Choices({ source, isFixed }: SourceChoice) {
   const unit = useWeather((state) => state.unit);
-  const { source, isFixed } = useSource();
   return (
     <div className="row">
       <SegmentedControl
@@ -93,8 +92,7 @@ function Choices() {
 const EXAMPLE_CITIES = ['Paris', 'Tokyo', 'Nairobi', 'Lima'];
 
 /** Takes the place of the table of cities until the first lookup. */
-function ExampleCities() {
-  const { source } = useSource();
+function ExampleCities({ source }: { source: WeatherSource }) {
   return (
     <Section title={t('weather.cities')}>
       <div className="row pad">
@@ -111,21 +109,17 @@ function ExampleCities() {
 
 const SUGGESTIONS = 8;
 
-/** Search box for a city. Suggests cities that were looked up before and cities from the built-in list. */
-function CitySearch() {
+/** Search box for a city or coordinates. Suggests cities that were looked up before and cities from the built-in list. */
+function CitySearch({ seen, source }: { seen: readonly WeatherSeen[]; source: WeatherSource }) {
   const [typed, setTyped] = useState('');
-  const { source } = useSource();
+  const [isInvalid, setInvalid] = useState(false);
   const isBusy = useWeather((state) => state.lookup.state === 'busy');
-  const seen = useWeather((state) => state.seen);
-  const suggestions = useMemo(() => {
-    const knownCities = (seen ?? []).filter(
-      ({ city }) => typed !== '' && city.toLowerCase().startsWith(typed.toLowerCase()),
-    );
-    return suggestionsOf([...knownCities, ...suggestCities(typed, SUGGESTIONS)]).slice(0, SUGGESTIONS);
-  }, [typed, seen]);
+  const suggestions = useMemo(() => suggestionsFor(typed, seen), [typed, seen]);
   const submit = (text: string): void => {
     const city = text.trim();
-    if (city !== '' && !isBusy) fireAndForget(lookUp({ city, source }));
+    const point = readCoordinates(city);
+    if (point === 'invalid') setInvalid(true);
+    else if (city !== '' && !isBusy) fireAndForget(lookUp({ ...(point ?? { city }), source }));
   };
   return (
     <form
@@ -141,7 +135,11 @@ function CitySearch() {
         aria-label={t('weather.search')}
         placeholder={t('weather.search-hint')}
         value={typed}
-        onChange={setTyped}
+        onChange={(text) => {
+          setTyped(text);
+          setInvalid(false);
+        }}
+        error={isInvalid}
         onOptionSubmit={(city) => {
           setTyped(city);
           submit(city);
@@ -156,40 +154,33 @@ function CitySearch() {
       <Button type="submit" disabled={typed.trim() === ''} loading={isBusy}>
         {t('weather.look-up')}
       </Button>
+      {isInvalid && (
+        <span className="outcome small" role="alert" data-tone="error">
+          {t('weather.bad-coordinates')}
+        </span>
+      )}
     </form>
   );
 }
 
-type Named = { city: string; region: string; country: string };
-
-/**
- * Formats places as unambiguous search terms: "city, country", or "city, region" if the country has several cities of
- * that name.
- */
-function suggestionsOf(places: readonly Named[]): string[] {
-  const names = places.map(({ city, region, country }) => {
-    const isAmbiguous = places.some(
-      (other) => other.city === city && other.country === country && other.region !== region,
-    );
-    return [city, isAmbiguous ? region : country].filter(Boolean).join(', ');
-  });
-  return [...new Set(names)];
+function suggestionsFor(typed: string, seen: readonly WeatherSeen[]): string[] {
+  const known = seen.filter(({ city }) => typed !== '' && foldText(city).startsWith(foldText(typed)));
+  const places = [...known, ...suggestCities(typed, SUGGESTIONS)];
+  return [...new Set(places.map((place) => qualifiedName(place, places)))].slice(0, SUGGESTIONS);
 }
 
 /** Shows the status of the optional PostgreSQL copy of the stored weather, with a form to set its URL. */
-function MirrorBox() {
+function MirrorBox({ mirror, onChange }: { mirror: MirrorStatus | undefined; onChange: () => void }) {
   const [url, setUrl] = useState('');
-  const mirror = useWeather((state) => state.cluster?.mirror);
+  const save = async (value: string | null): Promise<void> => {
+    if (await withErrorNotice(() => setMirror(value))) setUrl('');
+    onChange();
+  };
   const state = mirror?.state ?? 'off';
   return (
     <details open={state !== 'off'}>
       <summary>{t('weather.mirror')}</summary>
-      <form
-        className="row pad"
-        onSubmit={onFormSubmit(() =>
-          fireAndForget(withErrorNotice(async () => setMirror(url.trim())).then((done) => done && setUrl(''))),
-        )}
-      >
+      <form className="row pad" onSubmit={onFormSubmit(() => fireAndForget(save(url.trim())))}>
         <p role="status" data-testid="mirror-state" data-state={state}>
           {t(`weather.mirror.${state}`, {
             database: mirror?.database ?? '',
@@ -210,7 +201,7 @@ function MirrorBox() {
           {t('action.save')}
         </Button>
         {state !== 'off' && (
-          <Button variant="subtle" onClick={() => fireAndForget(withErrorNotice(async () => setMirror(null)))}>
+          <Button variant="subtle" onClick={() => fireAndForget(save(null))}>
             {t('weather.mirror-off')}
           </Button>
         )}
@@ -220,33 +211,32 @@ function MirrorBox() {
 }
 
 /** Cities looked up, most recent first, with their latest values and a checkbox to chart each. */
-function SeenTable() {
+function SeenTable({ seen, compared }: { seen: readonly WeatherSeen[]; compared: readonly string[] }) {
   const nowMs = useNowMs(1_000);
-  const seen = useWeather((state) => state.seen);
   const unit = useWeather((state) => state.unit);
-  const compared = useWeather((state) => state.compared);
   return (
     <Section title={t('weather.cities')} fill>
       <Table
         label={t('weather.cities')}
         scroll="long"
-        rows={seen ?? []}
+        rows={seen}
         keyOf={({ slug }) => slug}
         columns={[
           {
             title: t('weather.compare-head'),
-            cell: ({ slug, city }) => (
+            cell: (place) => (
               <CheckboxField
-                checked={compared.includes(slug)}
-                aria-label={t('weather.compare', { city })}
-                onChange={(checked) => {
-                  compare(slug, checked);
-                  fireAndForget(readHistories());
-                }}
+                checked={compared.includes(place.slug)}
+                aria-label={t('weather.compare', { city: shortName(place, seen) })}
+                onChange={(checked) => compare(compared, place.slug, checked)}
               />
             ),
           },
-          { title: t('weather.search'), wide: true, cell: (city) => <Place city={city} /> },
+          {
+            title: t('weather.search'),
+            wide: true,
+            cell: (place) => <Place city={place} name={shortName(place, seen)} />,
+          },
           {
             title: t('weather.temperature'),
             num: true,
@@ -281,11 +271,14 @@ function SeenTable() {
   );
 }
 
-function Place({ city: seen }: { city: WeatherSeen }) {
+function Place({ city: seen, name }: { city: WeatherSeen; name: string }) {
   const { city, region, country } = seen;
   return (
     <>
-      <RowButton aria-label={t('weather.show', { city })} onClick={() => fireAndForget(lookUp(repeatQuery(seen)))}>
+      <RowButton
+        aria-label={t('weather.show', { city: name })}
+        onClick={() => fireAndForget(lookUp(repeatQuery(seen)))}
+      >
         {city}
       </RowButton>{' '}
       <span className="dim">{[region === city ? '' : region, country].filter(Boolean).join(', ')}</span>

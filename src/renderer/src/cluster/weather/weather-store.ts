@@ -1,25 +1,18 @@
-/**
- * State of the weather page: the last lookup, the cities looked up so far, their histories, and the display options.
- */
+/** State of the weather page: the last lookup, the cities on the chart, and the display options. */
 import { useStore } from 'zustand';
 import { createStore } from 'zustand/vanilla';
 import { toOrreryError, type OrreryError } from '#protocol/errors.ts';
 import { WEATHER_SOURCES } from '#protocol/weather-limits.ts';
 import type { WeatherSource } from '#protocol/weather-limits.ts';
-import type {
-  WeatherHistory,
-  WeatherLookupResult,
-  WeatherLookupInput,
-  WeatherSeen,
-  WeatherOverview,
-} from '#contract/weather-schema.ts';
+import type { WeatherLookupResult, WeatherLookupInput } from '#contract/weather-schema.ts';
 import { getClient } from '../../shared/bridge.ts';
+import { clusterStore } from '../../shared/stores/cluster-store.ts';
 
 export const UNITS = ['C', 'F'] as const;
 export type Unit = (typeof UNITS)[number];
 
 /** Maximum number of cities on the chart: each line needs a distinct colour. */
-export const COMPARED_MAX = 4;
+const COMPARED_MAX = 4;
 
 /**
  * State of a weather lookup. `failed` means that the call to Orrery itself failed. An error from the cluster counts as
@@ -36,27 +29,17 @@ type Store = {
   source: WeatherSource;
   /** The most recent lookup. */
   lookup: LookupState;
-  /** The cities that have been looked up, most recent first; null until loaded. */
-  seen: readonly WeatherSeen[] | null;
-  /** Slugs of the cities on the chart, in the order in which they were added. */
-  compared: readonly string[];
-  histories: Readonly<Record<string, WeatherHistory>>;
-  historyFailed: OrreryError | null;
-  cluster: WeatherOverview | null;
+  /** Slugs of the cities on the chart, in the order in which they were added; null until the user has chosen. */
+  compared: readonly string[] | null;
 };
 
-export const weatherStore = createStore<Store>(() => ({
-  unit: 'C',
-  source: 'open-meteo',
-  lookup: { state: 'idle' },
-  seen: null,
-  compared: [],
-  histories: {},
-  historyFailed: null,
-  cluster: null,
-}));
+const FOR_ONE_RUN = { lookup: { state: 'idle' }, compared: null } as const;
+
+const weatherStore = createStore<Store>(() => ({ unit: 'C', source: 'open-meteo', ...FOR_ONE_RUN }));
 
 const set = (change: Partial<Store>): void => weatherStore.setState(change);
+
+clusterStore.subscribe(({ snapshot }, before) => snapshot.run !== before.snapshot.run && set(FOR_ONE_RUN));
 
 /** Looks up the weather and, on success, charts its history. A newer lookup supersedes an older one. */
 export async function lookUp(query: WeatherLookupInput): Promise<void> {
@@ -69,56 +52,16 @@ export async function lookUp(query: WeatherLookupInput): Promise<void> {
     const result = await getClient().call('weather.look-up', query);
     if (!isNewest()) return;
     set({ lookup: { state: 'done', query, result, atMs: Date.now() } });
-    if (result.answer !== null) compare(result.answer.slug, true);
-    await refresh();
+    if (result.answer !== null) compare(weatherStore.getState().compared ?? [], result.answer.slug, true);
   } catch (error) {
     if (isNewest()) set({ lookup: { state: 'failed', query, error: toOrreryError(error, 'Orrery') } });
   }
 }
 
 /** Adds a city to the chart or removes it. If the chart is full, the city that was added first is dropped. */
-export function compare(slug: string, isShown: boolean): void {
-  const others = weatherStore.getState().compared.filter((candidate) => candidate !== slug);
+export function compare(compared: readonly string[], slug: string, isShown: boolean): void {
+  const others = compared.filter((candidate) => candidate !== slug);
   set({ compared: isShown ? [...others, slug].slice(-COMPARED_MAX) : others });
-}
-
-/** Reloads the city list, the charted histories and the cluster state. */
-export async function refresh(): Promise<void> {
-  await Promise.all([readCities(), readHistories(), readCluster()]);
-}
-
-async function readCities(): Promise<void> {
-  try {
-    const seen = await getClient().call('weather.seen', undefined);
-    const { compared, seen: previous } = weatherStore.getState();
-    set({ seen });
-    // Select a city only when the list first has entries, so that the user can deselect all cities afterwards.
-    const isFirstList = previous === null || previous.length === 0;
-    const [newest] = seen;
-    if (isFirstList && compared.length === 0 && newest !== undefined) compare(newest.slug, true);
-  } catch {
-    // Keep the previous list; the history view reports the error.
-    set({ seen: weatherStore.getState().seen ?? [] });
-  }
-}
-
-export async function readHistories(): Promise<void> {
-  const { compared } = weatherStore.getState();
-  try {
-    const entries = await Promise.all(
-      compared.map(async (slug) => [slug, await getClient().call('weather.history', { slug })] as const),
-    );
-    set({ histories: Object.fromEntries(entries), historyFailed: null });
-  } catch (error) {
-    set({ historyFailed: toOrreryError(error, 'Orrery') });
-  }
-}
-
-async function readCluster(): Promise<void> {
-  const cluster = await getClient()
-    .call('weather.state', undefined)
-    .catch(() => null);
-  set({ cluster });
 }
 
 /** Sets and persists the temperature unit. */
@@ -144,7 +87,6 @@ const persist = (name: string, value: string): Promise<null> =>
  */
 export async function setMirror(url: string | null): Promise<true> {
   await getClient().call('settings.write', { name: 'weather.postgresUrl', value: url });
-  await readCluster();
   return true;
 }
 
@@ -162,13 +104,4 @@ export async function loadChoices(): Promise<void> {
 
 export function useWeather<T>(select: (state: Store) => T): T {
   return useStore(weatherStore, select);
-}
-
-/**
- * Returns the weather source in effect. `isFixed` is true if the cluster's configuration overrides the user's choice.
- */
-export function useSource(): { source: WeatherSource; isFixed: boolean } {
-  const chosen = useWeather((state) => state.source);
-  const setting = useWeather((state) => state.cluster?.master?.setting ?? 'auto');
-  return setting === 'auto' ? { source: chosen, isFixed: false } : { source: setting, isFixed: true };
 }
