@@ -12,20 +12,52 @@ test('an import skips only the invalid row, and an export returns the imported r
     'box/b,image/png,base64,iVBORw0KGgo=',
     ',text/plain,text,nobody',
   ];
-  const results = await records.import('box.csv', ['key,content_type,encoding,value', ...rows].join('\n'), 2);
+  const results = await records.preview(
+    'box.csv',
+    Buffer.from(['key,content_type,encoding,value', ...rows].join('\n')),
+  );
+  await results.getByRole('button', { name: 'Write 2 records' }).click();
   await expect(results.getByText('2 written, 1 rejected, 0 unknown, 0 not sent')).toBeVisible();
-  await expect(results.getByRole('row').filter({ hasText: 'The record key is not valid' })).toHaveCount(1);
+  await expect(results.getByRole('row').filter({ hasText: 'it has no key' })).toHaveCount(1);
   await results.getByRole('button', { name: 'Close' }).click();
   expect((await api.get('box/a')).value).toBe('one, "two"');
 
-  const csv = (await records.export('box/', 'CSV')).trimEnd().split('\r\n');
+  await records.browse('box/');
+  const csv = (await records.export('CSV, commas')).trimEnd().split('\r\n');
   expect(csv.map((row) => row.split(',1,20')[0])).toEqual([
-    'key,content_type,encoding,value,version,updated_at,checksum',
+    '\ufeffkey,content_type,encoding,value,version,updated_at,checksum',
     ...rows.slice(0, 2),
   ]);
-  const json = JSON.parse(await records.export('box/', 'JSON')) as { records: Record<string, unknown>[] };
+  const json = JSON.parse(await records.export('JSON')) as { records: Record<string, unknown>[] };
   expect(json.records).toMatchObject([
     { key: 'box/a', contentType: 'text/plain', value: 'one, "two"', version: 1 },
     { key: 'box/b', contentType: 'image/png', valueBase64: 'iVBORw0KGgo=', version: 1 },
   ]);
+});
+
+test('a table from Excel is imported by chosen columns, searched, and exported as filtered', async ({
+  window,
+  shared: { api },
+}) => {
+  const { records } = window;
+  await window.open('Records');
+  const table = 'Nº;Clé;Valeur\r\n1;ville/São Paulo; Brésil \r\n2;ville/zh;Zürich\r\n';
+  const dialog = await records.preview('villes.csv', Buffer.from(table, 'latin1'));
+  await expect(dialog.getByRole('alert')).toContainText('no columns named key and value');
+  await dialog.getByLabel('Key column').selectOption({ label: 'Clé' });
+  await dialog.getByLabel('Value column').selectOption({ label: 'Valeur' });
+  await dialog.getByLabel('File encoding').selectOption({ label: 'windows-1252' });
+  await expect(dialog.getByText('Ignored: Nº')).toBeVisible();
+  await dialog.getByRole('button', { name: 'Write 2 records' }).click();
+  await expect(dialog.getByText('2 written, 0 rejected')).toBeVisible();
+  await dialog.getByRole('button', { name: 'Close' }).click();
+  expect((await api.get('ville/São Paulo')).value).toBe(' Brésil ');
+
+  const keys = records.table.getByRole('button', { name: /^ville\// });
+  await records.search.fill('SAO');
+  await expect(keys).toHaveText(['ville/São Paulo']);
+  await records.search.fill('zurich');
+  await expect(keys).toHaveText(['ville/zh']);
+  const [, ...rows] = (await records.export('CSV, semicolons')).trimEnd().split('\r\n');
+  expect(rows).toEqual([expect.stringMatching(/^ville\/zh;"text\/plain; charset=utf-8";text;Zürich;1;/)]);
 });

@@ -1,7 +1,7 @@
 /** A record's placement, and reading it after one of its datanodes dies. */
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { expect, test } from '../fixtures.ts';
+import { expect, navigate, test } from '../fixtures.ts';
 
 const run = promisify(execFile);
 
@@ -35,7 +35,6 @@ test('a record stays readable when a datanode is killed, and regains its replica
 test('the Records page lists a record with its replicas, and deletes it', async ({ window, shared: { api } }) => {
   await api.put('fruit/apple', 'red');
   await window.open('Records');
-  await window.records.refresh.click();
   await expect(window.records.row('fruit/apple')).toBeVisible();
   const { replicas } = await api.get('fruit/apple');
   expect(await window.records.replicas('fruit/apple').allInnerTexts()).toEqual(replicas);
@@ -77,10 +76,10 @@ test('a record is read, conditionally written, verified, deleted and restored', 
     await window.page.getByRole('button', { name: 'Edit', exact: true }).click();
     await api.put('desk/lamp', '{"on":false}');
     await records.write();
-    await expect(window.page.getByRole('form', { name: 'Edit' })).toContainText('version');
+    await expect(window.page.getByRole('form', { name: 'Edit' })).toContainText('no longer at that version');
     expect(await api.get('desk/lamp')).toMatchObject({ value: '{"on":false}', version: '"2"' });
+    await expect(window.page.getByText('Version 2 was written meanwhile')).toBeVisible();
     await records.press('Cancel');
-    await records.press('Reload');
     await expect(records.value).toHaveText('{"on":false}');
   });
   await records.edit('dimmed');
@@ -94,9 +93,84 @@ test('a record is read, conditionally written, verified, deleted and restored', 
 
   await records.press('Delete desk/lamp');
   await expect(records.row('desk/lamp')).toBeHidden();
+  await expect(window.page.getByText('This record no longer exists.')).toBeVisible();
   await records.press('Undo');
+  await expect(records.value).toHaveText('dimmed');
   await expect(records.row('desk/lamp')).toBeVisible();
   expect(await api.get('desk/lamp')).toMatchObject({ value: 'dimmed', version: '"5"' });
+});
+
+test('a double click deletes one record, and every deletion can be undone', async ({ window, shared: { api } }) => {
+  const { records, page } = window;
+  const keys = ['bin/a', 'bin/b', 'bin/c'];
+  const stored = async () => (await api.records()).records.map(({ key }) => key).filter((key) => keys.includes(key));
+  for (const key of keys) await api.put(key, key);
+  await window.open('Records');
+  await records.browse('bin/');
+  await expect(records.table.getByRole('row')).toHaveCount(4);
+
+  // The second click comes when the next record's bin is under the pointer.
+  await page.getByRole('button', { name: 'Delete bin/a' }).click();
+  await expect(records.row('bin/a')).toBeHidden();
+  await page.mouse.down({ clickCount: 2 });
+  await page.mouse.up({ clickCount: 2 });
+  await records.press('Delete bin/c');
+  await expect(records.row('bin/c')).toBeHidden();
+  expect(await stored()).toEqual(['bin/b']);
+
+  await records.press('Restore bin/c');
+  await records.press('Restore bin/a');
+  await expect(records.table.getByRole('row')).toHaveCount(4);
+  expect(await stored()).toEqual(keys);
+});
+
+test('an unsaved edit outlasts another record and a reload', async ({ window, shared: { api } }) => {
+  const { records, page } = window;
+  await api.put('draft/a', 'old');
+  await api.put('draft/b', 'other');
+  await window.open('Records');
+  await records.browse('draft/');
+  await records.read('draft/a');
+  await records.press('Edit');
+  const editor = page.getByRole('form', { name: 'Edit' }).getByRole('textbox', { name: 'Value' });
+  await editor.fill(' new ');
+  await records.read('draft/b');
+  await expect(records.value).toHaveText('other');
+
+  await navigate(page, () => page.reload());
+  await window.open('Records');
+  await records.press('1 unsaved edit');
+  await page.getByRole('menuitem', { name: 'draft/a' }).click();
+  await records.press('Cancel');
+  await expect(records.value).toHaveText('old');
+  await records.press('Undo');
+  await expect(editor).toHaveValue(' new ');
+  await records.write();
+  await expect(editor).toBeHidden();
+  expect((await api.get('draft/a')).value).toBe(' new ');
+});
+
+test('the row and the open record show the replica that replaces a killed one', async ({ window, shared: { api } }) => {
+  const { records, inspector, topology } = window;
+  await api.put('watched', 'x');
+  await window.open('Records');
+  await expect(records.state).toContainText('All 64 shards have 3 replicas');
+  await records.browse('watched');
+  await records.read('watched');
+  await records.press('Verify now');
+  await expect(records.verdict).toBeVisible();
+  const [killed = ''] = await records.replicas('watched').allInnerTexts();
+  await records.replicas('watched').first().click();
+  await inspector.act('Kill');
+  await expect(records.replicas('watched').filter({ hasText: killed })).toHaveCount(0);
+  await expect(records.state).toContainText('All 64 shards have 3 replicas');
+  const { replicas } = await api.get('watched');
+  await expect(records.replicas('watched')).toHaveText(replicas);
+  await expect(records.copies.getByRole('button')).toHaveText(replicas);
+  await expect(records.verdict).toBeHidden();
+  await inspector.act('Respawn');
+  await window.open('Topology');
+  await topology.expectState(killed, 'ready');
 });
 
 test('a dead datanode’s shards become under-replicated and are repaired, with each step explained', async ({

@@ -1,11 +1,11 @@
 /** The Records page. */
-import { expect, test, type Locator, type Page } from '@playwright/test';
+import { test, type Locator, type Page } from '@playwright/test';
 import { download } from '../support/download.ts';
 
 export class RecordsPage {
   readonly table: Locator;
-  readonly refresh: Locator;
   readonly prefix: Locator;
+  readonly search: Locator;
   readonly value: Locator;
   readonly copies: Locator;
   readonly verdict: Locator;
@@ -20,8 +20,8 @@ export class RecordsPage {
     this.#page = page;
     const main = page.getByRole('main');
     this.table = page.getByRole('table', { name: 'Stored records' });
-    this.refresh = page.getByRole('button', { name: 'Refresh' });
     this.prefix = main.getByRole('textbox', { name: 'Prefix' });
+    this.search = main.getByRole('textbox', { name: 'Search keys and values' });
     this.value = page.getByTestId('record-value');
     this.copies = page.getByRole('table', { name: 'Replicas', exact: true });
     this.verdict = page.getByRole('status').filter({ hasText: 'replicas are healthy' });
@@ -79,25 +79,21 @@ export class RecordsPage {
     return this.#page.getByText('Shards and repair').click();
   }
 
-  /** Imports a file, and returns the dialog that shows the results. */
-  import(name: string, text: string, count: number): Promise<Locator> {
-    return test.step(`import ${name}`, async () => {
+  /** Chooses a file to import, and returns the dialog with its preview. */
+  preview(name: string, buffer: Buffer): Promise<Locator> {
+    return test.step(`preview ${name}`, async () => {
       await this.press('Import');
       const dialog = this.#page.getByRole('dialog', { name: 'Import records' });
-      const buffer = Buffer.from(text);
       await dialog.locator('input[type=file]').setInputFiles({ name, mimeType: 'text/plain', buffer });
-      await dialog.getByRole('button', { name: `Write ${count} records` }).click();
-      await expect(dialog.getByRole('table', { name: 'Results' })).toBeVisible();
       return dialog;
     });
   }
 
-  /** Exports records, and returns the text of the saved file. */
-  export(prefix: string, format: 'CSV' | 'JSON'): Promise<string> {
-    return test.step(`export ${prefix} as ${format}`, async () => {
+  /** Exports the records that match the list's filter, and returns the text of the saved file. */
+  export(format: 'CSV, commas' | 'CSV, semicolons' | 'JSON'): Promise<string> {
+    return test.step(`export as ${format}`, async () => {
       await this.press('Export');
       const dialog = this.#page.getByRole('dialog', { name: 'Export records' });
-      await dialog.getByRole('textbox', { name: 'Prefix' }).fill(prefix);
       await dialog.getByText(format, { exact: true }).click();
       const text = String((await download(dialog.getByRole('button', { name: 'Export' }))).content);
       await dialog.getByRole('button', { name: 'Close' }).click();

@@ -33,8 +33,10 @@ function isSpreadsheetSafe(text: string): boolean {
   return words.some((word) => !NUMERIC_AFFIX.test(word) && !MONTH.test(word));
 }
 
-export const FILE_FORMATS = ['csv', 'json'] as const;
+/** Excel splits CSV at semicolons where the comma is the decimal mark. */
+export const FILE_FORMATS = ['csv', 'csv-semicolon', 'json'] as const;
 export type FileFormat = (typeof FILE_FORMATS)[number];
+const separatorOf = (format: FileFormat): string => (format === 'csv' ? ',' : ';');
 export type FileRecord = { key: string; version: number; contentType: string; updatedAt: string; valueBase64: string };
 
 const COLUMNS = ['key', 'content_type', 'encoding', 'value', 'version', 'updated_at', 'checksum'] as const;
@@ -46,16 +48,17 @@ const COLUMNS = ['key', 'content_type', 'encoding', 'value', 'version', 'updated
  */
 export const ENCODINGS = ['text', 'base64', 'quoted', 'quoted-base64'] as const;
 
+/** Without a byte order mark, Excel reads CSV in the system's legacy code page. */
 export const fileStart = (format: FileFormat): string =>
-  format === 'csv' ? `${COLUMNS.join(',')}\r\n` : '{"records":[\n';
-export const fileEnd = (format: FileFormat): string => (format === 'csv' ? '' : '\n]}\n');
+  format === 'json' ? '{"records":[\n' : `\ufeff${COLUMNS.join(separatorOf(format))}\r\n`;
+export const fileEnd = (format: FileFormat): string => (format === 'json' ? '\n]}\n' : '');
 
 /**
  * Serialises one page of records. `isFirst` is true if no records have been written yet, so that JSON needs no leading
  * comma.
  */
 export function filePage(format: FileFormat, records: readonly FileRecord[], isFirst: boolean): string {
-  if (format === 'csv') return records.map(csvRow).join('');
+  if (format !== 'json') return records.map((record) => csvRow(record, separatorOf(format))).join('');
   const rows = records.map((record) => exactJson(jsonRow(record))).join(',\n');
   return rows === '' || isFirst ? rows : `,\n${rows}`;
 }
@@ -71,7 +74,7 @@ export function checksumOf(key: string, contentType: string, value: Uint8Array):
   return `crc-${crc32c(all).toString(16).padStart(8, '0')}`;
 }
 
-function csvRow({ key, contentType, valueBase64, version, updatedAt }: FileRecord): string {
+function csvRow({ key, contentType, valueBase64, version, updatedAt }: FileRecord, separator: string): string {
   const bytes = bytesOf(valueBase64);
   const text = textOf(bytes);
   const content = [key, contentType, text ?? valueBase64];
@@ -79,11 +82,11 @@ function csvRow({ key, contentType, valueBase64, version, updatedAt }: FileRecor
   const [keyCell, typeCell, value] = isSafe ? content : content.map((cell) => `'${cell}`);
   const encoding = isSafe ? (text === null ? 'base64' : 'text') : text === null ? 'quoted-base64' : 'quoted';
   const cells = [keyCell, typeCell, encoding, value, String(version), updatedAt, checksumOf(key, contentType, bytes)];
-  return `${cells.map((cell = '') => quoted(cell)).join(',')}\r\n`;
+  return `${cells.map((cell = '') => quoted(cell)).join(separator)}\r\n`;
 }
 
 function quoted(cell: string): string {
-  return /[",\r\n]|^\s|\s$/.test(cell) ? `"${cell.replaceAll('"', '""')}"` : cell;
+  return /[",;\t\r\n]|^\s|\s$/.test(cell) ? `"${cell.replaceAll('"', '""')}"` : cell;
 }
 
 function jsonRow({ key, contentType, valueBase64, version, updatedAt }: FileRecord): object {

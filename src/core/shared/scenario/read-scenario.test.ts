@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { readScenario, scenarioText } from './read-scenario.ts';
+import { readScenario } from './read-scenario.ts';
 
 const TEXT = `name: A worker dies
 load: { rate: 100 }
@@ -86,17 +86,6 @@ test.each([
   ['a fence', '```yaml\nname: x\nseed: 1\n```\n'],
 ])('reads a text with %s', (_, text) => {
   expect(readScenario(text, 'a.yaml')).toMatchObject({ name: 'x', seed: '1' });
-});
-
-test.each([
-  ['UTF-8 with a mark', Buffer.from('\uFEFFname: café', 'utf8')],
-  ['UTF-16 of PowerShell', Buffer.from('\uFEFFname: café', 'utf16le')],
-  ['Windows-1252', Buffer.from('name: café', 'latin1')],
-])('reads a file in %s', (name, bytes) => {
-  const { text, doubt } = scenarioText(bytes);
-  expect(readScenario(text, 'a.yaml').name).toBe('café');
-  // The file does not declare its code page, so the encoding is a guess.
-  expect(doubt).toBe(name.startsWith('Windows') ? 'name: café' : null);
 });
 
 describe('reports the position and cause of an error', () => {

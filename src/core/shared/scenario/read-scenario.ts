@@ -3,23 +3,12 @@ import { isMap, isNode, isScalar, Lexer, LineCounter, parseDocument, Parser, vis
 import type { z } from 'zod';
 import { OrreryError, messageOf } from '#protocol/errors.ts';
 import { firstIssue, typeIssue } from '#protocol/schema-issues.ts';
-import { decodeText, detectEncoding, sampleOf } from '../input/file-encoding.ts';
 import { scenarioSchema, type Scenario } from './scenario-schema.ts';
 
 export const SCENARIO_BYTES_MAX = 1_000_000;
 
 export const scenarioTooLarge = (file: string): OrreryError =>
   new OrreryError('bad-scenario', { place: file, reason: 'the file is larger than 1 MB, the limit for a scenario' });
-
-/**
- * Decodes a scenario file as UTF-8 or UTF-16 (which PowerShell's `>` writes), falling back to Windows-1252. If the
- * encoding was guessed, `doubt` is an excerpt of the text for the user to check.
- */
-export function scenarioText(bytes: Uint8Array): { text: string; doubt: string | null } {
-  const { encoding, isCertain } = detectEncoding(bytes);
-  const text = decodeText(bytes, encoding);
-  return { text, doubt: isCertain ? null : sampleOf(text) };
-}
 
 /** Normalises non-breaking spaces and CR line endings from editors and web pages. Preserves offsets. */
 const normaliseWhitespace = (text: string): string =>

@@ -68,9 +68,6 @@ async function test(
   // Read all files first, so that a mistake in the last one is reported at once.
   const files = readScenarios(paths).map((item) => ({ ...item, scenario: onEngine(item.scenario, engine ?? null) }));
   for (const file of [junit, report]) checkOutput(file);
-  // If a file's encoding had to be guessed, `doubt` is an excerpt of its text for the user to check.
-  for (const { file, doubt } of files)
-    if (doubt !== null) ports.stderr(`${file} is not in UTF-8; if “${doubt}” is wrong, save it as UTF-8\n`);
   if (!(await confirmScenarios(ports, files, yes === true))) return EXIT.inconclusive;
   const results: FileResult[] = [];
   const code = await hostPanel(withSeparateHome(ports), async ({ client, signal }) => {

@@ -2,6 +2,7 @@
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { parseEnv } from 'node:util';
+import { ensureString } from 'ensure-string';
 import { parseAllDocuments } from 'yaml';
 import { z } from 'zod';
 import { exportRequest } from '#contract/inputs.ts';
@@ -22,8 +23,7 @@ const datanodeManifest = z.object({
 export async function readEarlierExport(format: ExportFormat, folder: string): Promise<ExportFacts> {
   const read = async (name: string): Promise<ExportedFile> => {
     const bytes = await readFile(path.join(folder, name)).catch(() => new Uint8Array());
-    // Windows PowerShell rewrites a file as UTF-16. TextDecoder drops a byte order mark.
-    return { name, text: new TextDecoder(bytes[0] === 0xff ? 'utf-16le' : 'utf-8').decode(bytes) };
+    return { name, text: ensureString(bytes) };
   };
   return factsOf(await Promise.all(FILES[format].map(read)));
 }

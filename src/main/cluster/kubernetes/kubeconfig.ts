@@ -2,6 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 // The package's index would also load its generated clients for the whole API.
+import { ensureString } from 'ensure-string';
 import { findHomeDir, KubeConfig } from '@kubernetes/client-node/dist/config.js';
 import { parse } from 'yaml';
 import { messageOf, OrreryError } from '#protocol/errors.ts';
@@ -42,9 +43,7 @@ function readKubeconfig(env: NodeJS.ProcessEnv): { config: KubeConfig; providerO
 function readPart(file: string): { part: KubeConfig; raw: Extensions | null } {
   const part = new KubeConfig();
   try {
-    const bytes = readFileSync(file);
-    // Windows PowerShell redirects output as UTF-16.
-    const text = new TextDecoder(bytes[0] === 0xff ? 'utf-16le' : 'utf-8').decode(bytes);
+    const text = ensureString(readFileSync(file));
     const raw = parse(text, { logLevel: 'error' }) as Extensions | null;
     // As for kubectl, an incomplete entry matters only if it is used.
     if (raw !== null) part.loadFromString(text, { onInvalidEntry: 'filter' });

@@ -1,5 +1,6 @@
 /** The `--request` and `--header` options of `resilience`. */
 import { isIP } from 'node:net';
+import { ensureString } from 'ensure-string';
 import { subject } from '#containers/compose/tap/decoders/names.ts';
 import { checkRequestFileSize, parseHar } from '#core/compose/workload/har-requests.ts';
 import { isMarked, markHint } from '#core/compose/workload/marked-request.ts';
@@ -14,7 +15,6 @@ import {
 } from '#core/shared/input/request-spec.ts';
 import { isLocalAddress } from '#core/shared/input/request-targets.ts';
 
-import { decodeText, detectEncoding } from '#core/shared/input/file-encoding.ts';
 import { describeSkipped } from '#core/compose/resilience/facts/preflight.ts';
 import { readBody } from '../../shared/command-line/request-body.ts';
 import { readAtMost, withFile } from '../../shared/command-line/user-files.ts';
@@ -89,7 +89,7 @@ function isHar(file: string, text: string): boolean {
 function readText(file: string): string {
   const bytes = withFile(file, () => readAtMost(file, REQUEST_LIMITS.fileBytes + 1));
   checkRequestFileSize(bytes.length, file);
-  return decodeText(bytes, detectEncoding(bytes).encoding);
+  return ensureString(bytes);
 }
 
 /**

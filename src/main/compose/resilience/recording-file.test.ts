@@ -23,8 +23,7 @@ async function write(events: RecordedEvent[], atMs = 0): Promise<Buffer> {
 test('a recording is read as written, also unpacked and saved again by an editor', async () => {
   const bytes = await write(EVENTS);
   const text = `\uFEFF${gunzipSync(bytes).toString().replaceAll('\n', '\r\n')}`;
-  for (const variant of [bytes, Buffer.from(text), Buffer.from(text, 'utf16le')])
-    expect(readRecording(variant, 'run')).toEqual(EVENTS);
+  for (const variant of [bytes, Buffer.from(text)]) expect(readRecording(variant, 'run')).toEqual(EVENTS);
 });
 
 test.each<[string, (text: string) => Buffer, string]>([

@@ -3,7 +3,6 @@ import { createWriteStream, mkdirSync, readdirSync, rmSync, statSync } from 'nod
 import path from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { createGzip, gunzipSync } from 'node:zlib';
-import { decodeText, detectEncoding } from '#core/shared/input/file-encoding.ts';
 import type { RecordedEvent } from '#core/compose/resilience/recording/events.ts';
 import {
   eventLine,
@@ -80,5 +79,5 @@ export function readRecording(bytes: Buffer, file: string): RecordedEvent[] {
   } catch (error) {
     throw notARecording(file, error instanceof RangeError ? TOO_LARGE : 'it is damaged or incomplete');
   }
-  return parseRecording(decodeText(plain, detectEncoding(plain).encoding), file);
+  return parseRecording(new TextDecoder().decode(plain), file);
 }

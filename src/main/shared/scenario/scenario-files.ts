@@ -1,4 +1,5 @@
 /** Finds and reads scenario files, and stores the user's saved scenarios in the data folder (`home`). */
+import { ensureString } from 'ensure-string';
 import {
   closeSync,
   existsSync,
@@ -14,18 +15,10 @@ import path from 'node:path';
 import { writeAtomicSync } from '#containers/shared/atomic-write.ts';
 import { messageOf, OrreryError } from '#protocol/errors.ts';
 import type { KeptScenario } from '#contract/scenarios-schema.ts';
-import {
-  readScenario,
-  SCENARIO_BYTES_MAX,
-  scenarioText,
-  scenarioTooLarge,
-} from '#core/shared/scenario/read-scenario.ts';
+import { readScenario, SCENARIO_BYTES_MAX, scenarioTooLarge } from '#core/shared/scenario/read-scenario.ts';
 import type { Scenario } from '#core/shared/scenario/scenario-schema.ts';
 
-/**
- * A parsed scenario file. If its encoding had to be guessed, `doubt` is an excerpt that may have been decoded wrongly.
- */
-export type ScenarioFile = { file: string; text: string; doubt: string | null; scenario: Scenario };
+export type ScenarioFile = { file: string; text: string; scenario: Scenario };
 
 const SCENARIO = /\.ya?ml$/;
 /** Matches Compose files, which may share a folder with scenarios and must not be read as scenarios. */
@@ -39,8 +32,8 @@ export function readScenarios(paths: readonly string[]): ScenarioFile[] {
   return paths.flatMap(filesAt).map((file) => {
     const bytes = readUpToLimit(file);
     if (bytes === null) throw scenarioTooLarge(file);
-    const { text, doubt } = scenarioText(bytes);
-    return { file, text, doubt, scenario: readScenario(text, file) };
+    const text = ensureString(bytes);
+    return { file, text, scenario: readScenario(text, file) };
   });
 }
 
@@ -104,7 +97,7 @@ export function savedScenarios(home: string): KeptScenario[] {
       const base = baseFolderFile(home, id);
       return {
         id,
-        text: scenarioText(bytes).text,
+        text: ensureString(bytes),
         isOwn: true,
         ...(existsSync(base) && { folder: readFileSync(base, 'utf8') }),
       };

@@ -5,7 +5,6 @@
  */
 import { z } from 'zod';
 import { OrreryError } from '#protocol/errors.ts';
-import { decodeText, detectEncoding } from '../../../shared/input/file-encoding.ts';
 import { CLAIMS, isWeaknessKind, WEAKNESS_KINDS } from '../claims/claims.ts';
 import {
   connectionKey,
@@ -88,7 +87,7 @@ export function readBaseline(bytes: Uint8Array, file: string): Baseline {
   const invalid = (reason: string) => new OrreryError('bad-usage', { reason: `${file} is not a baseline: ${reason}` });
   let value: unknown;
   try {
-    value = JSON.parse(decodeText(bytes, detectEncoding(bytes).encoding));
+    value = JSON.parse(new TextDecoder().decode(bytes));
   } catch (error) {
     throw invalid(error instanceof Error ? error.message : 'it is not JSON');
   }

@@ -3,6 +3,7 @@ import { messages as shared, translatorOf } from '../../shared/messages/i18n.ts'
 import { courses } from './courses.ts';
 import { elastic } from './elastic.ts';
 import { heartbeats } from './heartbeats.ts';
+import { recordFiles } from './record-files.ts';
 import { records } from './records.ts';
 import { repairs } from './repairs.ts';
 import { tasks } from './tasks.ts';
@@ -15,6 +16,7 @@ export const messages = {
   ...courses,
   ...elastic,
   ...heartbeats,
+  ...recordFiles,
   ...records,
   ...repairs,
   ...tasks,

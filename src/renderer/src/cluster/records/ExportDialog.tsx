@@ -9,9 +9,10 @@ import { t } from '../messages/i18n.ts';
 import { fireAndForget } from '../../shared/event-handlers.ts';
 import { saveFileAndWait } from '../../shared/save-file.ts';
 import { gaugeOf } from '../../shared/stores/samples-store.ts';
-import { TextBox } from '../../shared/ui/fields.tsx';
 import { Dialog } from '../../shared/ui/layout.tsx';
+import { FilterFields } from './FilterFields.tsx';
 import { exportRecords, type ExportProgress } from './transfer.ts';
+import { isFiltered, type RecordFilter } from './use-records.ts';
 
 type ExportRun = {
   status: 'idle' | 'running' | 'done' | 'cancelled' | 'failed';
@@ -20,25 +21,40 @@ type ExportRun = {
 };
 const IDLE: ExportRun = { status: 'idle', progress: { records: 0, bytes: 0 } };
 
-export function ExportDialog({ prefix: initialPrefix, onClose }: { prefix: string; onClose: () => void }) {
-  const [prefix, setPrefix] = useState(initialPrefix);
-  const [format, setFormat] = useState<FileFormat>('csv');
+/** Excel takes its separator from the system's region, as the browser does its decimal mark. */
+const localCsv = (): FileFormat => ((0.5).toLocaleString(navigator.language).includes(',') ? 'csv-semicolon' : 'csv');
+
+function fileNameOf({ prefix, search }: RecordFilter, format: FileFormat): string {
+  const words = `${prefix} ${search}`.match(/[\p{L}\p{N}]+/gu) ?? ['records'];
+  return `${words.join('-').slice(0, 60)}.${format === 'json' ? 'json' : 'csv'}`;
+}
+
+export function ExportDialog({ filter: listFilter, onClose }: { filter: RecordFilter; onClose: () => void }) {
+  const [typed, setTyped] = useState(listFilter);
+  const [format, setFormat] = useState(localCsv);
   const [state, setState] = useState(IDLE);
   const controllerRef = useRef<AbortController | null>(null);
-  const name = `${prefix.replaceAll(/[^\p{L}\p{N}.-]+/gu, '-').slice(0, 60) || 'records'}.${format}`;
+  const filter = { ...typed, search: typed.search.trim() };
+  const name = fileNameOf(filter, format);
   const run = async (): Promise<void> => {
     const controller = new AbortController();
     controllerRef.current = controller;
     setState({ ...IDLE, status: 'running' });
     const onProgress = (progress: ExportProgress): void => setState({ status: 'running', progress });
     try {
-      const file = await exportRecords(getClient(), { prefix, format }, onProgress, controller.signal);
+      const file = await exportRecords(getClient(), { filter, format }, onProgress, controller.signal);
       const isSaved = file !== null && (await saveFileAndWait(name, file));
       setState(({ progress }) => ({ status: isSaved ? 'done' : 'cancelled', progress }));
     } catch (error) {
       setState(({ progress }) => ({ status: 'failed', progress, text: failureText(error, 'headnode') }));
     }
   };
+  const resetting =
+    <T,>(set: (value: T) => void) =>
+    (value: T): void => {
+      set(value);
+      setState(IDLE);
+    };
   const isRunning = state.status === 'running';
   const close = (): void => {
     controllerRef.current?.abort();
@@ -47,17 +63,19 @@ export function ExportDialog({ prefix: initialPrefix, onClose }: { prefix: strin
   return (
     <Dialog opened onClose={close} size={520} title={t('export.title')}>
       <p>{t('export.text')}</p>
-      <div className="row bottom">
-        <TextBox label={t('records.prefix')} value={prefix} disabled={isRunning} onChange={setPrefix} w={260} />
+      <div className="stack">
+        <div className="row">
+          <FilterFields filter={typed} disabled={isRunning} onChange={resetting(setTyped)} />
+        </div>
         <SegmentedControl
           aria-label={t('export.format')}
           value={format}
           disabled={isRunning}
-          onChange={setFormat}
-          data={FILE_FORMATS.map((value) => ({ value, label: value.toUpperCase() }))}
+          onChange={resetting(setFormat)}
+          data={FILE_FORMATS.map((value) => ({ value, label: t(`export.as-${value}`) }))}
         />
       </div>
-      <ExportStatus state={state} name={name} isFullExport={prefix === ''} />
+      <ExportStatus state={state} name={name} isFullExport={!isFiltered(filter)} />
       <Group mt="lg" gap="sm" justify="flex-end">
         {isRunning ? (
           <Button onClick={() => controllerRef.current?.abort()}>{t('action.cancel')}</Button>
@@ -75,8 +93,8 @@ export function ExportDialog({ prefix: initialPrefix, onClose }: { prefix: strin
 type ExportStatusProps = { state: ExportRun; name: string; isFullExport: boolean };
 
 /**
- * Shows an export's progress or result. Only a full export gets a progress bar, because the number of records with a
- * given key prefix is unknown.
+ * Shows an export's progress or result. Only a full export gets a progress bar, because the number of records that
+ * match a filter is unknown.
  */
 function ExportStatus({ state: { status, progress, text }, name, isFullExport }: ExportStatusProps) {
   const all = isFullExport ? gaugeOf('headnode', 'records') : undefined;

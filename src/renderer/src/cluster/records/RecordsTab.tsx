@@ -1,160 +1,138 @@
 /** Record list on the left, the selected record on the right. */
-import { ActionIcon, Button, CloseButton } from '@mantine/core';
-import { useCallback, useEffect, useRef, useState } from 'react';
+import { ActionIcon, Button, Menu } from '@mantine/core';
+import { useDebouncedValue } from '@mantine/hooks';
+import { useMemo, useState } from 'react';
 import { IconDownload, IconPlus, IconRefresh, IconTrash, IconUpload } from 'virtual:icons';
-import { toOrreryError } from '#protocol/errors.ts';
 import type { RecordSummary } from '#containers/cluster/protocol/records.ts';
-import type { RecordContent } from '#contract/inputs.ts';
 import { formatElapsed, formatBytes, formatCount } from '#core/shared/format.ts';
 import { withErrorNotice } from '../../shared/actions.ts';
-import { getClient } from '../../shared/bridge.ts';
 import { failureText } from '../../shared/messages/describe-error.ts';
 import { t } from '../messages/i18n.ts';
 import { NodeChips } from '../../shared/parts/NodeChip.tsx';
-import { fireAndForget, onSingleClick } from '../../shared/event-handlers.ts';
+import { fireAndForget } from '../../shared/event-handlers.ts';
 import { useNowMs } from '../../shared/stores/clock-store.ts';
 import { useCluster } from '../../shared/stores/cluster-store.ts';
-import { useRecordsVersion } from '../../shared/stores/requests-store.ts';
 import { RowButton, Table } from '../../shared/ui/Table.tsx';
-import { TextBox } from '../../shared/ui/fields.tsx';
 import { EmptyState, Section } from '../../shared/ui/layout.tsx';
-import { primaryOf } from './Replicas.tsx';
+import { viewOf } from './Replicas.tsx';
 import { ExportDialog } from './ExportDialog.tsx';
+import { FilterFields } from './FilterFields.tsx';
 import { ImportDialog } from './ImportDialog.tsx';
-import { RecordPanel, type RecordSelection } from './RecordPanel.tsx';
-import { addExampleRecords, deleteRecord, restoreRecord } from './record-writes.ts';
+import { RecordPanel } from './RecordPanel.tsx';
+import { NEW_RECORD, useUnsavedIds } from './record-drafts.ts';
+import { addExampleRecords, deleteRecord } from './record-writes.ts';
+import styles from './records.module.css';
+import { isFiltered, useRecordList, type RecordFilter, type RecordList } from './use-records.ts';
+
+/** Debounce delay for the filter inputs. */
+const DEBOUNCE_MS = 200;
 
 export function RecordsTab() {
-  const [query, setQuery] = useState<RecordQuery>({ prefix: '', contains: '' });
-  const [shown, setShown] = useState<RecordSelection | null>(null);
+  const [typed, setTyped] = useState<RecordFilter>({ prefix: '', search: '' });
+  const [{ prefix, search }] = useDebouncedValue(typed, DEBOUNCE_MS);
+  const filter = useMemo(() => ({ prefix, search: search.trim() }), [prefix, search]);
+  const list = useRecordList(filter);
+  const [shown, setShown] = useState<string | null>(null);
   const [dialog, setDialog] = useState<'export' | 'import' | null>(null);
-  const listing = useRecords(query);
-  const [deleted, setDeleted] = useState<Deleted | null>(null);
-  const remove = async (key: string): Promise<void> => {
-    const content = await withErrorNotice(() => deleteRecord(key));
-    if (content) setDeleted({ text: t('records.deleted', { key, version: content.version }), content });
-  };
   return (
-    <div className="detailed">
+    <div className={styles['browser']}>
+      <div className={`row ${styles['tools']}`}>
+        <FilterFields filter={typed} onChange={setTyped} />
+        <ActionIcon aria-label={t('action.refresh')} onClick={list.refresh}>
+          <IconRefresh size={15} />
+        </ActionIcon>
+        <Button className="push" leftSection={<IconPlus size={14} />} onClick={() => setShown(NEW_RECORD)}>
+          {t('records.new')}
+        </Button>
+        <Button leftSection={<IconUpload size={14} />} onClick={() => setDialog('import')}>
+          {t('records.import')}
+        </Button>
+        <Button leftSection={<IconDownload size={14} />} onClick={() => setDialog('export')}>
+          {t('action.export')}
+        </Button>
+      </div>
       <Section
         title={t('records.list')}
         fill
         aside={
           <span className="row">
-            <Count listing={listing} />
-            <Button leftSection={<IconPlus size={14} />} onClick={() => setShown({ key: null })}>
-              {t('records.new')}
-            </Button>
-            <Button leftSection={<IconUpload size={14} />} onClick={() => setDialog('import')}>
-              {t('records.import')}
-            </Button>
-            <Button leftSection={<IconDownload size={14} />} onClick={() => setDialog('export')}>
-              {t('action.export')}
-            </Button>
+            <UnsavedEdits shown={shown} onShow={setShown} />
+            <Count list={list} />
           </span>
         }
       >
-        <Filters query={query} onChange={setQuery} refresh={listing.refresh} />
-        {deleted && <DeletedBar deleted={deleted} onChange={setDeleted} />}
-        <ListMessage listing={listing} query={query} />
+        <EmptyList list={list} filter={filter} />
         <RecordTable
-          records={listing.records}
-          chosen={shown?.key ?? null}
-          onChoose={(key) => setShown({ key })}
-          onDelete={(key) => fireAndForget(remove(key))}
-          onEnd={listing.more}
+          records={list.records}
+          chosen={shown}
+          onChoose={setShown}
+          onDelete={(key) => fireAndForget(deleteRecord(key))}
+          onEnd={list.loadMore}
         />
+        <ListError list={list} />
       </Section>
-      {shown !== null && (
-        <RecordPanel key={shown.key ?? ''} shown={shown} onShow={setShown} onClose={() => setShown(null)} />
-      )}
-      {dialog === 'export' && <ExportDialog prefix={query.prefix} onClose={() => setDialog(null)} />}
+      {shown !== null && <RecordPanel key={shown} id={shown} onShow={setShown} onClose={() => setShown(null)} />}
+      {dialog === 'export' && <ExportDialog filter={typed} onClose={() => setDialog(null)} />}
       {dialog === 'import' && <ImportDialog onClose={() => setDialog(null)} />}
     </div>
   );
 }
 
-type Records = ReturnType<typeof useRecords>;
-
-function Count({ listing: { records, next, loaded: isLoaded, failed } }: { listing: Records }) {
-  if (!isLoaded || failed !== null) return null;
+function Count({ list: { records, hasMore, isLoaded, error } }: { list: RecordList }) {
+  if (error !== null) return null;
   const loaded = formatCount(records.length);
+  const count = hasMore
+    ? t('records.loaded', { loaded })
+    : t('field.counted', { what: t('page.records'), count: loaded });
+  return <span className="num dim">{isLoaded ? count : t('request.busy')}</span>;
+}
+
+/** Leads back to the edits that are not on screen. */
+function UnsavedEdits({ shown, onShow }: { shown: string | null; onShow: (id: string) => void }) {
+  const ids = useUnsavedIds().filter((id) => id !== shown);
+  if (ids.length === 0) return null;
   return (
-    <span className="num dim">
-      {next === null ? t('field.counted', { what: t('page.records'), count: loaded }) : t('records.loaded', { loaded })}
-    </span>
+    <Menu>
+      <Menu.Target>
+        <Button size="compact-xs">{t('records.unsaved', { count: ids.length })}</Button>
+      </Menu.Target>
+      <Menu.Dropdown>
+        {ids.map((id) => (
+          <Menu.Item key={id} onClick={() => onShow(id)}>
+            {id === NEW_RECORD ? t('records.new') : id}
+          </Menu.Item>
+        ))}
+      </Menu.Dropdown>
+    </Menu>
   );
 }
 
-/** The last deletion. `content` is the record that Undo restores, or null once it has been restored. */
-type Deleted = { text: string; content: RecordContent | null };
-
-/** Offers to undo the last deletion, until it is dismissed or another record is deleted. */
-function DeletedBar({ deleted, onChange }: { deleted: Deleted; onChange: (deleted: Deleted | null) => void }) {
-  const { text, content } = deleted;
-  const undo = async (deletedRecord: RecordContent): Promise<void> => {
-    const { key } = deletedRecord;
-    try {
-      onChange({ text: t('records.restored', { key, version: await restoreRecord(deletedRecord) }), content: null });
-    } catch (error) {
-      const reason = toOrreryError(error, 'headnode').message;
-      onChange({ text: t('records.not-restored', { key, reason }), content });
-    }
-  };
+/** Below the rows, so that they stay in place when it comes and goes. */
+function ListError({ list: { error } }: { list: RecordList }) {
+  // The page's alert explains lost views.
+  if (error === null || error.code === 'views-lost') return null;
   return (
-    <p className="row toolbar" role="status">
-      <span>{text}</span>
-      {content && <Button onClick={() => fireAndForget(undo(content))}>{t('records.undo')}</Button>}
-      <CloseButton size="sm" aria-label={t('action.close')} onClick={() => onChange(null)} />
+    <p className="pad" role="alert">
+      {failureText(error, 'headnode')}
     </p>
   );
 }
 
-/** The list's error or empty-state message. */
-function ListMessage({ listing, query }: { listing: Records; query: RecordQuery }) {
-  const { records, failed, loaded, serves } = listing;
-  // Show no message while the store is unavailable, because the page's alert banner already explains the outage.
-  if (!serves) return null;
-  if (failed !== null) {
-    return (
-      <p className="pad" role="alert">
-        {failed}
-      </p>
-    );
-  }
-  if (!loaded || records.length > 0) return null;
-  const isFiltered = query.prefix !== '' || query.contains !== '';
-  if (isFiltered) return <p className="pad dim">{t('records.no-match')}</p>;
+function EmptyList({ list: { records, isLoaded, error }, filter }: { list: RecordList; filter: RecordFilter }) {
+  const [isAdding, setAdding] = useState(false);
+  const addExamples = async (): Promise<void> => {
+    setAdding(true);
+    await withErrorNotice(addExampleRecords);
+    setAdding(false);
+  };
+  if (!isLoaded || error !== null || records.length > 0) return null;
+  if (isFiltered(filter)) return <p className="pad dim">{t('records.no-match')}</p>;
   return (
     <EmptyState title={t('records.none')} text={t('records.none-text')}>
-      <Button variant="filled" onClick={onSingleClick(() => withErrorNotice(addExampleRecords))}>
+      <Button variant="filled" loading={isAdding} onClick={() => fireAndForget(addExamples())}>
         {t('records.add-examples')}
       </Button>
     </EmptyState>
-  );
-}
-
-type FilterProps = { query: RecordQuery; onChange: (query: RecordQuery) => void; refresh: () => void };
-
-function Filters({ query, onChange, refresh }: FilterProps) {
-  return (
-    <div className="row toolbar">
-      <TextBox
-        w={180}
-        inside={t('records.prefix')}
-        value={query.prefix}
-        onChange={(prefix) => onChange({ ...query, prefix })}
-      />
-      <TextBox
-        w={200}
-        inside={t('records.find')}
-        value={query.contains}
-        onChange={(contains) => onChange({ ...query, contains })}
-      />
-      <ActionIcon className="push" aria-label={t('action.refresh')} onClick={refresh}>
-        <IconRefresh size={15} />
-      </ActionIcon>
-    </div>
   );
 }
 
@@ -169,8 +147,6 @@ type Props = {
 /** Virtualised table of records in key order. */
 function RecordTable({ records, chosen, onChoose, onDelete, onEnd }: Props) {
   const nowMs = useNowMs(1_000);
-  const views = useCluster((snapshot) => snapshot.views);
-  const marksOf = (key: string) => ({ [primaryOf(key, views) ?? '']: t('shards.state.primary') });
   return (
     <Table
       label={t('records.list')}
@@ -190,8 +166,8 @@ function RecordTable({ records, chosen, onChoose, onDelete, onEnd }: Props) {
             </RowButton>
           ),
         },
-        { title: t('field.version'), num: true, cell: ({ version }) => version },
-        { title: t('field.size'), num: true, cell: ({ size }) => formatBytes(size) },
+        { title: t('field.version'), num: true, className: styles['detail'], cell: ({ version }) => version },
+        { title: t('field.size'), num: true, className: styles['detail'], cell: ({ size }) => formatBytes(size) },
         {
           title: t('records.type'),
           hideWhenNarrow: true,
@@ -200,7 +176,8 @@ function RecordTable({ records, chosen, onChoose, onDelete, onEnd }: Props) {
         },
         {
           title: t('record.replicas'),
-          cell: ({ key, replicas }) => <NodeChips nodes={replicas} label={t('record.replicas')} marks={marksOf(key)} />,
+          className: styles['chips'],
+          cell: (record) => <ReplicaChips record={record} />,
         },
         {
           title: t('field.updated'),
@@ -223,65 +200,9 @@ function RecordTable({ records, chosen, onChoose, onDelete, onEnd }: Props) {
   );
 }
 
-const PAGE_SIZE = 500;
-/** Debounce delay for the filter inputs. */
-const DEBOUNCE_MS = 200;
-
-type Listing = {
-  records: readonly RecordSummary[];
-  /** Cursor of the next page; null at the end. */
-  next: string | null;
-  failed: string | null;
-  loaded: boolean;
-};
-const EMPTY_LISTING: Listing = { records: [], next: null, failed: null, loaded: false };
-
-type RecordQuery = {
-  prefix: string;
-  /** List only keys that contain this text. */
-  contains: string;
-};
-
-/**
- * Loads the records that match a query, page by page. `more` appends the next page, and `serves` is false while the
- * store is unavailable.
- */
-function useRecords({ prefix, contains }: RecordQuery) {
-  const [listing, setListing] = useState(EMPTY_LISTING);
-  const version = useRecordsVersion();
-  /**
-   * False while the store cannot serve requests because it has lost its shard assignments (views). The list reloads
-   * when this value changes.
-   */
-  const isStoreAvailable = useCluster(({ store }) => store.status?.state !== 'views-lost');
-  /** Request counter, used to discard stale responses. */
-  const latestRequest = useRef(0);
-  const busy = useRef(false);
-  const read = useCallback(
-    async (after: string | null, loadedRecords: readonly RecordSummary[]): Promise<void> => {
-      const requestId = (latestRequest.current += 1);
-      busy.current = true;
-      try {
-        const response = await getClient().call('records.list', { prefix, contains, after, limit: PAGE_SIZE });
-        if (requestId !== latestRequest.current) return;
-        const records = [...loadedRecords, ...response.records];
-        setListing({ records, next: response.next, failed: null, loaded: true });
-      } catch (error) {
-        if (requestId !== latestRequest.current) return;
-        setListing((previous) => ({ ...previous, failed: failureText(error, 'headnode'), loaded: true }));
-      } finally {
-        if (requestId === latestRequest.current) busy.current = false;
-      }
-    },
-    [prefix, contains],
-  );
-  useEffect(() => {
-    const timer = setTimeout(() => fireAndForget(read(null, [])), DEBOUNCE_MS);
-    return () => clearTimeout(timer);
-  }, [read, version, isStoreAvailable]);
-  const { records, next } = listing;
-  const more = useCallback(() => {
-    if (next !== null && !busy.current) fireAndForget(read(next, records));
-  }, [read, next, records]);
-  return { ...listing, more, refresh: () => fireAndForget(read(null, [])), serves: isStoreAvailable };
+/** The journal reports a new replica set before the list is fetched again. */
+function ReplicaChips({ record: { key, replicas } }: { record: RecordSummary }) {
+  const view = useCluster(({ views }) => viewOf(key, views));
+  const marks = { [view?.primary ?? '']: t('shards.state.primary') };
+  return <NodeChips nodes={view?.members ?? replicas} label={t('record.replicas')} marks={marks} />;
 }

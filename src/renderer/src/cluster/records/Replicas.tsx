@@ -4,6 +4,7 @@ import { useState } from 'react';
 import { shardOf } from '#containers/cluster/algorithms/rendezvous.ts';
 import type { ShardView } from '#protocol/stream.ts';
 import type { ReplicaVerdict, VerifyResponse, VerifyBody } from '#protocol/control.ts';
+import type { RecordContent } from '#contract/inputs.ts';
 import { formatElapsed } from '#core/shared/format.ts';
 import { callPanel } from '../../shared/actions.ts';
 import { t } from '../messages/i18n.ts';
@@ -13,8 +14,7 @@ import { useNowMs } from '../../shared/stores/clock-store.ts';
 import { useCluster } from '../../shared/stores/cluster-store.ts';
 import { Outcome } from '../../shared/ui/StateText.tsx';
 import { Table } from '../../shared/ui/Table.tsx';
-
-type Props = { subject: VerifyBody; nodes: readonly string[] };
+import styles from './records.module.css';
 
 /** A row of the replica table. `state` is null until the replica has been verified. */
 type Replica = Pick<ReplicaVerdict, 'node' | 'isPrimary' | 'version' | 'checksum' | 'corruptKeys'> & {
@@ -22,66 +22,85 @@ type Replica = Pick<ReplicaVerdict, 'node' | 'isPrimary' | 'version' | 'checksum
 };
 
 /** Table of the datanodes that hold a record's replicas, with a button to verify them. */
-export function Replicas({ subject, nodes }: Props) {
-  const views = useCluster((snapshot) => snapshot.views);
-  const primary = primaryOf('key' in subject ? subject.key : '', views);
-  const { answer, busy, verify } = useVerify(subject);
-  const replicas: Replica[] =
-    answer?.copies ?? nodes.map((node) => ({ node, isPrimary: node === primary, ...UNCHECKED }));
+export function Replicas({ record }: { record: RecordContent }) {
+  const view = useCluster(({ views }) => viewOf(record.key, views));
+  const { verification, busy, verify } = useVerify({ key: record.key }, `${record.version} ${view?.epoch}`);
+  const replicas: Replica[] = verification?.isCurrent
+    ? verification.copies
+    : (view?.members ?? record.replicas).map((node) => ({ node, isPrimary: node === view?.primary, ...UNCHECKED }));
   return (
     <div className="stack">
       <div className="row between">
         <h3>{t('replicas.title')}</h3>
-        <Verdict answer={answer} />
         <Button loading={busy} onClick={verify}>
           {t('replicas.verify')}
         </Button>
       </div>
-      <Table
-        label={t('replicas.title')}
-        isPlain
-        rows={replicas}
-        keyOf={({ node }) => node}
-        columns={[
-          { title: t('field.node'), cell: ({ node }) => <NodeChip node={node} /> },
-          { title: t('field.role'), cell: ({ isPrimary }) => t(`shards.state.${isPrimary ? 'primary' : 'secondary'}`) },
-          { title: t('field.state'), cell: (copy) => <ReplicaState copy={copy} /> },
-          { title: t('field.version'), num: true, cell: ({ version }) => version ?? '–' },
-          { title: t('replicas.checksum'), num: true, cell: ({ checksum }) => checksum ?? '–' },
-        ]}
-      />
+      <div className={styles['replicas']}>
+        <Table
+          label={t('replicas.title')}
+          isPlain
+          rows={replicas}
+          keyOf={({ node }) => node}
+          columns={[
+            { title: t('field.node'), cell: (replica) => <ReplicaNode replica={replica} /> },
+            { title: t('field.state'), cell: (copy) => <ReplicaState copy={copy} /> },
+            { title: t('field.version'), num: true, cell: ({ version }) => version ?? '–' },
+            { title: t('replicas.checksum'), num: true, cell: ({ checksum }) => checksum ?? '–' },
+          ]}
+        />
+      </div>
+      <Verdict verification={verification} />
     </div>
   );
 }
 
-/** The current primary of a key's shard. */
-export const primaryOf = (key: string, views: readonly ShardView[]): string | null =>
-  views[shardOf(key, views.length)]?.primary ?? null;
+function ReplicaNode({ replica: { node, isPrimary } }: { replica: Replica }) {
+  return (
+    <>
+      <NodeChip node={node} />
+      <div className="dim">{t(`shards.state.${isPrimary ? 'primary' : 'secondary'}`)}</div>
+    </>
+  );
+}
+
+/** The current view of a key's shard. */
+export const viewOf = (key: string, views: readonly ShardView[]): ShardView | undefined =>
+  views[shardOf(key, views.length)];
 
 const UNCHECKED = { version: null, checksum: null, state: null, corruptKeys: [] };
 
-/**
- * Hook that checks the replicas of a record or shard when `verify` is called, and keeps the latest result in `answer`.
- */
-export function useVerify(subject: VerifyBody) {
-  const [answer, setAnswer] = useState<VerifyResponse | null>(null);
+/** `isCurrent` is false once the data or the replica set has changed. */
+type Verification = VerifyResponse & { isCurrent: boolean };
+
+/** Checks the replicas of a record or shard on request. `basis` identifies what a check is made on. */
+export function useVerify(subject: VerifyBody, basis: string) {
+  const run = useCluster((snapshot) => snapshot.run);
+  const [last, setLast] = useState<{ run: string | null; basis: string; response: VerifyResponse } | null>(null);
   const [busy, setBusy] = useState(false);
   const runVerify = async (): Promise<void> => {
     setBusy(true);
-    const result = await callPanel('store.verify', subject);
+    const response = await callPanel('store.verify', subject);
     setBusy(false);
-    if (result !== undefined) setAnswer(result);
+    if (response !== undefined) setLast({ run, basis, response });
   };
-  return { answer, busy, verify: () => fireAndForget(runVerify()) };
+  const verification: Verification | null =
+    last?.run === run ? { ...last.response, isCurrent: last.basis === basis } : null;
+  return { verification, busy, verify: () => fireAndForget(runVerify()) };
 }
 
-export function Verdict({ answer }: { answer: VerifyResponse | null }) {
+export function Verdict({ verification }: { verification: Verification | null }) {
   const nowMs = useNowMs(1_000);
-  if (answer === null) return <span role="status" />;
-  const { isSound, copies, checkedAtMs } = answer;
+  // A failed check stays: it makes the headnode replace the replica, often before the user has read it.
+  if (verification === null || (verification.isSound && !verification.isCurrent)) return <span role="status" />;
+  const { isSound, isCurrent, copies, checkedAtMs } = verification;
+  const faults = copies.flatMap(({ node, state }) =>
+    state === 'ok' ? [] : `${node} (${t(`replica.state.${state}`)})`,
+  );
+  const unsound = isCurrent ? t('replicas.unsound') : t('replicas.was-unsound', { faults: faults.join(', ') });
   return (
     <Outcome role="status" status={isSound}>
-      {isSound ? t('replicas.sound', { count: copies.length }) : t('replicas.unsound')}{' '}
+      {isSound ? t('replicas.sound', { count: copies.length }) : unsound}{' '}
       <span className="dim">{t('age.checked', { age: formatElapsed(nowMs - checkedAtMs) })}</span>
     </Outcome>
   );

@@ -103,7 +103,8 @@ const elapsedText = (sinceMs: number | null, nowMs: number): string =>
   sinceMs === null ? t('outcome.unknown') : formatElapsed(nowMs - sinceMs);
 
 function Verification({ shard }: { shard: number }) {
-  const { answer, busy, verify } = useVerify({ shard });
+  const epoch = useCluster(({ views }) => views[shard]?.epoch);
+  const { verification, busy, verify } = useVerify({ shard }, String(epoch));
   return (
     <>
       <Button
@@ -115,7 +116,7 @@ function Verification({ shard }: { shard: number }) {
       >
         {t('replicas.verify')}
       </Button>
-      <Verdict answer={answer} />
+      <Verdict verification={verification} />
     </>
   );
 }

@@ -1,37 +1,37 @@
 /** Deletes and restores records, and adds examples. All are conditional writes, so none overwrites a concurrent change. */
-import { OrreryError } from '#protocol/errors.ts';
+import { OrreryError, ReportedError } from '#protocol/errors.ts';
 import type { RecordContent } from '#contract/inputs.ts';
+import type { UserRequest } from '#core/shared/state/journal.ts';
 import { getClient } from '../../shared/bridge.ts';
-import { requestsStore } from '../../shared/stores/requests-store.ts';
+import { deleteWithUndo } from '../../shared/undo.ts';
+import { t } from '../messages/i18n.ts';
 
-/** Makes the record lists reload. Call it after a write or deletion. */
-export function recordsChanged(): void {
-  requestsStore.setState((state) => ({ recordsVersion: state.recordsVersion + 1 }));
+export function deleteRecord(key: string): Promise<boolean> {
+  const remove = async () => {
+    const content = await readAndDelete(key);
+    return () => restoreRecord(content);
+  };
+  return deleteWithUndo({ name: key, isInCluster: true, remove });
 }
 
-/**
- * Deletes a record and returns its content, for undo. Rejects if the record changed after it was read, or if the store
- * does not confirm the deletion.
- */
-export async function deleteRecord(key: string): Promise<RecordContent> {
-  const client = getClient();
-  const content = await client.call('records.read', { key });
+/** Returns the deleted content. Rejects if the record changed after it was read, or may still exist. */
+async function readAndDelete(key: string): Promise<RecordContent> {
+  const read = () => getClient().call('records.read', { key });
+  const content = await read();
   if (content === null) throw new OrreryError('not-found', { what: `Record ${key}` });
-  const response = await client.call('records.delete', { key, ifVersion: content.version });
-  recordsChanged();
-  if (response.outcome !== 'ok') throw responseError(response);
-  return content;
+  const response = await getClient().call('records.delete', { key, ifVersion: content.version });
+  // A deletion whose response was lost needs its undo too.
+  if (response.outcome === 'ok' || (response.outcome === 'unknown' && (await read()) === null)) return content;
+  throw responseError(response);
 }
 
-/**
- * Writes a deleted record back and resolves to its new version. Rejects if the key has been written since the deletion.
- */
-export async function restoreRecord({ key, valueBase64, contentType }: RecordContent): Promise<string> {
+/** Rejects if the key has been written since the deletion. */
+async function restoreRecord({ key, valueBase64, contentType }: RecordContent): Promise<void> {
   const write = { key, value: valueBase64, encoding: 'base64', contentType, ifVersion: 'absent' } as const;
   const response = await getClient().call('records.put', write);
-  recordsChanged();
+  if (response.code === 'precondition-failed')
+    throw new OrreryError('conflict', { reason: t('record.not-restored', { key }) });
   if (response.outcome !== 'ok') throw responseError(response);
-  return response.answer;
 }
 
 /** Each planet's distance from the sun in astronomical units, and its year in days. */
@@ -55,13 +55,8 @@ export async function addExampleRecords(): Promise<void> {
       ifVersion: 'absent',
     }),
   );
-  const failed = (await Promise.all(writes).finally(recordsChanged)).find(({ outcome }) => outcome !== 'ok');
+  const failed = (await Promise.all(writes)).find(({ outcome }) => outcome !== 'ok');
   if (failed !== undefined) throw responseError(failed);
 }
 
-/** Converts a failed response to an error, keeping its message. */
-function responseError({ answer, outcome }: { answer: string; outcome: string }): OrreryError {
-  const error = new OrreryError(outcome === 'unknown' ? 'outcome-unknown' : 'conflict', { reason: answer });
-  error.message = answer;
-  return error;
-}
+const responseError = ({ answer, code = 'internal' }: UserRequest): OrreryError => new ReportedError(code, answer);

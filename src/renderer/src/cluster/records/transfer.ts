@@ -4,6 +4,8 @@ import type { BulkResult } from '#containers/cluster/protocol/records.ts';
 import type { Client } from '#contract/contract.ts';
 import { fileEnd, filePage, fileStart, type FileFormat } from '#core/cluster/records/record-file.ts';
 import { importBatchesOf, type ImportRow } from '#core/cluster/records/record-import.ts';
+import { describeFailure, describeReported } from '../../shared/messages/describe-error.ts';
+import type { RecordFilter } from './use-records.ts';
 
 const PAGE_SIZE = 500;
 
@@ -15,7 +17,7 @@ export type ExportProgress = { records: number; bytes: number };
  */
 export async function exportRecords(
   client: Client,
-  { prefix, format }: { prefix: string; format: FileFormat },
+  { filter, format }: { filter: RecordFilter; format: FileFormat },
   onProgress: (progress: ExportProgress) => void,
   signal: AbortSignal,
 ): Promise<Blob | null> {
@@ -24,7 +26,7 @@ export async function exportRecords(
   let bytes = 0;
   let after: string | null = null;
   for (;;) {
-    const page: Awaited<ReturnType<typeof readPage>> = await readPage(client, prefix, after);
+    const page: Awaited<ReturnType<typeof readPage>> = await readPage(client, filter, after);
     if (signal.aborted) return null;
     const part = new Blob([filePage(format, page.records, records === 0)]);
     parts.push(part);
@@ -36,8 +38,8 @@ export async function exportRecords(
   }
 }
 
-async function readPage(client: Client, prefix: string, after: string | null) {
-  const { records, next } = await client.call('records.list', { prefix, after, limit: PAGE_SIZE, values: true });
+async function readPage(client: Client, filter: RecordFilter, after: string | null) {
+  const { records, next } = await client.call('records.list', { ...filter, after, limit: PAGE_SIZE, values: true });
   return { records: records.map((record) => ({ ...record, valueBase64: record.valueBase64 ?? '' })), next };
 }
 
@@ -67,8 +69,9 @@ export async function importRows(
       const results = await client.call('records.import', { records });
       for (const [at, row] of batch.entries()) outcomes.set(row, outcomeOf(results[at]));
     } catch (error) {
-      const { message, definite } = toOrreryError(error, 'headnode');
-      for (const row of batch) outcomes.set(row, { status: definite ? 'refused' : 'unknown', reason: message });
+      const failure = toOrreryError(error, 'headnode');
+      const reason = describeFailure(failure).what;
+      for (const row of batch) outcomes.set(row, { status: failure.definite ? 'refused' : 'unknown', reason });
       onOutcomes(new Map(outcomes));
       return;
     }
@@ -79,7 +82,7 @@ export async function importRows(
 /** Converts a write's result to its row's outcome. `definite` means that a failed write certainly did not happen. */
 function outcomeOf(result: BulkResult | undefined): RowOutcome {
   if (result === undefined) return { status: 'unknown', reason: '–' };
-  const { status, version, error = '', definite } = result;
+  const { status, version, error = '', code, definite } = result;
   if (status < 400) return { status: status === 201 ? 'created' : 'replaced', version: version ?? 0 };
-  return { status: definite === false ? 'unknown' : 'refused', reason: error };
+  return { status: definite === false ? 'unknown' : 'refused', reason: describeReported({ code, error }).what };
 }

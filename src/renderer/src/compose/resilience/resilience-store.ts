@@ -1,4 +1,5 @@
 /** State of the Resilience page: the report and the options for the next run. */
+import { ensureString } from 'ensure-string';
 import { useStore } from 'zustand';
 import { createStore } from 'zustand/vanilla';
 import { toOrreryError } from '#protocol/errors.ts';
@@ -7,7 +8,6 @@ import type { ResilienceStart, ResilienceState } from '#contract/resilience-sche
 import { checkRequestFileSize, parseHar, type HarRequests } from '#core/compose/workload/har-requests.ts';
 import { parseRequests } from '#core/compose/workload/parse-requests.ts';
 import { throwUsageError } from '#core/shared/input/parse-values.ts';
-import { decodeText, detectEncoding } from '#core/shared/input/file-encoding.ts';
 import type { Finding } from '#core/compose/resilience/result/finding.ts';
 import { gapOfRate } from '#core/compose/resilience/planning/request-rate.ts';
 import type { ResilienceProgress } from '#core/compose/resilience/runner/progress.ts';
@@ -191,10 +191,7 @@ function reject(name: InputName, error: string): null {
 export async function openHar(file: File | null): Promise<void> {
   if (file === null) return;
   checkRequestFileSize(file.size, file.name);
-  const bytes = new Uint8Array(await file.arrayBuffer());
-  store.setState({
-    har: { file: file.name, ...parseHar(decodeText(bytes, detectEncoding(bytes).encoding), file.name) },
-  });
+  store.setState({ har: { file: file.name, ...parseHar(ensureString(await file.arrayBuffer()), file.name) } });
 }
 
 export const closeHar = (): void => store.setState({ har: null });
