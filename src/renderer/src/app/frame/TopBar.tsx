@@ -39,14 +39,14 @@ export function TopBar() {
       <OpenProjectButton />
       <RunControl disabled={!connected} />
       <UndoButton />
-      <Button
-        variant="subtle"
-        color="gray"
-        leftSection={<IconSearch size={14} />}
-        rightSection={<Kbd size="xs">{t(onMac ? 'palette.keys-mac' : 'palette.keys')}</Kbd>}
-        onClick={palette.open}
-      >
-        {t('palette.open')}
+      <Button variant="subtle" color="gray" px={6} aria-label={t('palette.open')} onClick={palette.open}>
+        <span className={styles['find']}>
+          <IconSearch size={14} />
+          <span className={styles['wide']}>{t('palette.open')}</span>
+          <Kbd size="xs" className={styles['wide']}>
+            {t(onMac ? 'palette.keys-mac' : 'palette.keys')}
+          </Kbd>
+        </span>
       </Button>
     </header>
   );
@@ -73,12 +73,12 @@ function Phase() {
         data-testid="cluster-phase"
         role="status"
       >
-        {name !== null && isActive && <strong className={styles['name']}>{`${name} `}</strong>}
+        {name !== null && isActive && <strong className={styles['name']} title={name}>{`${name} `}</strong>}
         {t(`phase.${displayPhase}`)}
       </span>
       {phase === 'running' && readySinceMs !== null && <RunningFor sinceMs={readySinceMs} />}
       {isActive && (
-        <span className="num dim" data-testid="cluster-ready-count">
+        <span className={`num dim ${down.length > 0 ? styles['wide'] : ''}`} data-testid="cluster-ready-count">
           {t('bar.ready', { ready, all: nodes.filter((node) => !hasFinished(node)).length })}
         </span>
       )}

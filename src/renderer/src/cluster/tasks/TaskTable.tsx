@@ -138,7 +138,8 @@ export function TaskAttempts({ id, onClose }: { id: string; onClose: () => void 
         {error && <p className="dim">{describeFailure(error).what}</p>}
         {response && (
           <p className="dim">
-            <Outcome status={response.status}>{t(`task.${response.status}`)}</Outcome>{' '}
+            <Outcome status={response.status}>{t(`task.${response.status}`)}</Outcome>
+            {' · '}
             {t('field.counted', { what: t('field.attempts'), count: response.attempts })}
           </p>
         )}

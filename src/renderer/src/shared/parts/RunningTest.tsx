@@ -63,7 +63,7 @@ export function RunningTest() {
   const onPage = useStore(onPageStore);
   if (test === undefined) return null;
   return (
-    <div className="row" role="group" aria-labelledby="running-test" data-testid="running">
+    <div className="row" role="group" aria-labelledby="running-test" data-testid="running" data-shrinks>
       <span id="running-test" className="dotted" data-tone="asked">
         {t(`bar.running.${test}`)}
       </span>
