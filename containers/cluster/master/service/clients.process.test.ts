@@ -124,7 +124,7 @@ test('a failed registration reports the last response, not the health check that
   const worker = createServer((_, response) => {
     if (++checks === 1) response.writeHead(404).end();
   });
-  onTestFinished(() => void worker.close().closeAllConnections());
+  onTestFinished(() => worker.close().closeAllConnections());
   await once(worker.listen(0, '127.0.0.1'), 'listening');
   const peer = `http://127.0.0.1:${(worker.address() as AddressInfo).port}`;
   expect((await send('/register-slave', JSON.stringify({ webhook_url: peer }))).status).toBe(503);

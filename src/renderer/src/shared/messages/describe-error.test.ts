@@ -2,6 +2,7 @@ import { afterEach, expect, test } from 'vitest';
 import { ERRORS } from '#protocol/error-table.ts';
 import { isErrorCode, OrreryError } from '#protocol/errors.ts';
 import type { UserRequest } from '#core/shared/state/journal.ts';
+import { clusterStore } from '../stores/cluster-store.ts';
 import { describeFailure, describeReported, requestFailureText } from './describe-error.ts';
 import { setLanguage } from './i18n.ts';
 
@@ -31,6 +32,13 @@ test('details are kept as they are, and a text of another release is shown uncha
     'Aucune ville ne s’appelle {a} $& (b)..',
   );
   expect(describeReported({ code: 'no-cluster', error: 'No cluster.' })).toEqual({ what: 'No cluster.', todo: '' });
+});
+
+test('a monitor that is starting is named, not its address', () => {
+  const endpoints = { master: 'http://127.0.0.1:4520', headnode: 'http://127.0.0.1:45201', course: {} };
+  clusterStore.setState(({ snapshot }) => ({ snapshot: { ...snapshot, endpoints } }));
+  const { what } = describeFailure(new OrreryError('starting', { node: endpoints.headnode }));
+  expect(what).toBe('headnode is still starting.');
 });
 
 test('only a calculation that was refused says that it created no task', () => {

@@ -2,6 +2,7 @@
 import { ERRORS } from '#protocol/error-table.ts';
 import { fill, isErrorCode, toOrreryError, type ErrorDetails, type OrreryError } from '#protocol/errors.ts';
 import type { UserRequest } from '#core/shared/state/journal.ts';
+import { clusterStore } from '../stores/cluster-store.ts';
 import { applicationErrors } from './errors/application.ts';
 import { kubernetesErrors } from './errors/kubernetes.ts';
 import { nodeErrors } from './errors/nodes.ts';
@@ -27,11 +28,19 @@ function detailsIn(text: string, template: string): ErrorDetails | null {
   return values ? Object.fromEntries(values.map((value, at) => [parts[2 * at + 1], value])) : null;
 }
 
+/** A call that could not connect knows only the address of the master or headnode, not its name. */
+function withMonitorName(text: string): string {
+  const { endpoints } = clusterStore.getState().snapshot;
+  const monitor = (['master', 'headnode'] as const).find((name) => text.startsWith(`${endpoints?.[name]} `));
+  return monitor === undefined ? text : text.replace(/^\S+/, monitor);
+}
+
 /**
  * Translates a reported error. The journal keeps an error's text but not its details, so they are read from the text.
  * Details stay in English, and so does a text that does not follow the error table.
  */
-export function describeReported({ code, error, todo = '' }: Reported): ErrorDescription {
+export function describeReported({ code, error: reported, todo = '' }: Reported): ErrorDescription {
+  const error = code === 'starting' ? withMonitorName(reported) : reported;
   const language = currentLanguage();
   if (language === 'en' || !isErrorCode(code)) return { what: error, todo };
   const translate = (text: string, english: string, translated: string): string => {

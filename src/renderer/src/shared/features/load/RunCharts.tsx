@@ -41,9 +41,9 @@ export function OverviewChart({ run, incidents }: { run: LoadRun; incidents: rea
       incidents.map(({ mark, second }, at) => ({
         second,
         colour: markColour(mark),
-        label: `${at + 1} ${describeEvent(mark)?.text ?? ''}`,
+        label: `${at + 1} ${describeEvent(mark, run.marks)?.text ?? ''}`,
       })),
-    [incidents],
+    [incidents, run.marks],
   );
   const unlabelledMarks = useMemo(() => marks.map(({ second, colour }) => ({ second, colour })), [marks]);
   const chosen = useMemo(() => {
@@ -345,7 +345,7 @@ function Readout({ run, points, faults, cursor, chosen, basis }: ReadoutProps) {
   const nearMarks = run.marks.filter((mark) => Math.abs(secondAt(run.seconds, mark.atMs) - cursor) <= CURSOR_RADIUS_S);
   const labels = [
     ...faultsAt(faults, wallClockOf(run, cursor)).map(({ spec }) => describeFault(spec)),
-    ...nearMarks.flatMap((mark) => describeEvent(mark)?.text ?? []),
+    ...nearMarks.flatMap((mark) => describeEvent(mark, run.marks)?.text ?? []),
   ];
   return (
     <ReadoutLine>

@@ -60,7 +60,7 @@ const Results = memo(function Results({ run }: { run: LoadRun }) {
       {isOver(state) && <RunResult run={run} summary={summary} rerun={rerun} />}
       <Figures summary={summary} plan={plan} />
       <OverviewChart run={run} incidents={incidents.rows} />
-      {incidents.rows.length > 0 && <IncidentImpactTable {...incidents} />}
+      {incidents.rows.length > 0 && <IncidentImpactTable {...incidents} marks={marks} />}
       {run.cleanedUp && <p className="hint">{t('load.cleaned-up', run.cleanedUp)}</p>}
       <details onToggle={({ currentTarget }) => setShowsDetails(currentTarget.open)}>
         <summary>{t('load.details')}</summary>

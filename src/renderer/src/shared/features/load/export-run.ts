@@ -23,7 +23,7 @@ function textOf(run: LoadRun, kind: ExportKind): string {
   if (kind === 'json') return `${JSON.stringify(run, null, 1)}\n`;
   return reportHtml(run, {
     translate: translateReport,
-    describeMark: (mark) => describeEvent(mark)?.text ?? mark.body.type,
+    describeMark: (mark) => describeEvent(mark, run.marks)?.text ?? mark.body.type,
     formatTime: (atMs) => new Date(atMs).toLocaleString(),
   });
 }

@@ -18,6 +18,7 @@ import { callPanel, withErrorNotice } from '../../actions.ts';
 import { getClient } from '../../bridge.ts';
 import { fireAndForget } from '../../event-handlers.ts';
 import { addFeed, keepReading } from '../../stores/feeds.ts';
+import { keepFresh } from '../../stores/keep-fresh.ts';
 import { openStopDialog } from '../../stores/navigation-store.ts';
 import { deleteWithUndo } from '../../undo.ts';
 import { FIRST_DRAFT, readDraft, type Draft } from './draft.ts';
@@ -60,7 +61,7 @@ export function changeDraft(change: Partial<Draft>): void {
   loadStore.setState(({ draft }) => ({ draft: { ...draft, ...change } }));
 }
 
-export async function refreshRuns(): Promise<void> {
+async function refreshRuns(): Promise<void> {
   const kept = await callPanel('load.list', undefined);
   if (kept) loadStore.setState({ kept });
 }
@@ -105,7 +106,9 @@ function applyPush(push: LoadPush, isFirst: boolean): void {
   for (const row of changed) liveTotals.summary.upsert(row);
   const seconds = mergeRows(isSameRun ? before.seconds : [], changed);
   const marks = isSameRun && !isFirst ? [...before.marks, ...push.marks] : push.marks;
-  loadStore.setState({ live: { ...head, seconds, marks }, progress });
+  // A new run takes the page, wherever it was started.
+  const isNew = !isSameRun && !isOver(head.state);
+  loadStore.setState({ live: { ...head, seconds, marks }, progress, ...(isNew && { shown: null, comparing: false }) });
   const wasAlreadyOver = isSameRun && isOver(before.state);
   if (isOver(head.state) && !wasAlreadyOver) onRunEnded(head.run);
 }
@@ -152,10 +155,15 @@ let isPageOpen = false;
 export function openLoadPage(): () => void {
   isPageOpen = true;
   followLoad();
+  const runs = keepFresh({
+    fetch: () => getClient().call('load.list', undefined),
+    onValue: (kept) => loadStore.setState({ kept }),
+  });
   const { shown, opened } = loadStore.getState();
   if (shown !== null && !opened.has(shown)) fireAndForget(showRun(shown));
   return () => {
     isPageOpen = false;
+    runs.stop();
     releaseRuns();
   };
 }
@@ -184,7 +192,6 @@ function followLoad(): void {
     isFirst = false;
   };
   addFeed((client, signal) => keepReading(client, 'load.follow', onOpen, onPush, signal));
-  fireAndForget(refreshRuns());
 }
 
 /** Starts a load run. Resolves to its ID, or null if it could not be started. */

@@ -1,6 +1,7 @@
 /** Tables under a run's charts: thresholds, latency, counts, workers and incidents. */
 import { Tooltip } from '@mantine/core';
 import type { LoadPlan } from '#core/shared/load/load-plan.ts';
+import type { LoadRun } from '#core/shared/load/load-run.ts';
 import { basisOf, type LoadSummary } from '#core/shared/load/load-summary.ts';
 import { formatThreshold } from '#core/shared/load/plan-text.ts';
 import {
@@ -155,7 +156,11 @@ export function WorkerTable({ summary }: { summary: LoadSummary }) {
 }
 
 /** Table of the incidents during a run, with each one's effect on latency and errors. Numbered as in the chart. */
-export function IncidentImpactTable({ rows, omitted }: ReturnType<typeof incidentImpacts>) {
+export function IncidentImpactTable({
+  rows,
+  omitted,
+  marks,
+}: ReturnType<typeof incidentImpacts> & Pick<LoadRun, 'marks'>) {
   return (
     <Section title={t('load.costs')} aside={<span className="dim">{t('load.costs-text')}</span>}>
       <Table
@@ -171,7 +176,7 @@ export function IncidentImpactTable({ rows, omitted }: ReturnType<typeof inciden
             wide: true,
             cell: ({ mark, related }) => (
               <>
-                {describeEvent(mark)?.text ?? mark.body.type}
+                {describeEvent(mark, marks)?.text ?? mark.body.type}
                 {related > 0 && <span className="dim"> {t('load.related', { count: related })}</span>}
               </>
             ),
