@@ -1,7 +1,7 @@
 /** RPC types for the resilience report of the open project. */
 import { z } from 'zod';
 import type { ErrorBody } from '#protocol/errors.ts';
-import { LEGACY_HEALTH_PATHS, type OfferedLink } from '#core/compose/workload/found-requests.ts';
+import type { OfferedLink } from '#core/compose/workload/found-requests.ts';
 import { requestInputs } from '#core/compose/workload/request-schema.ts';
 import type { ResilienceMessage } from '#core/compose/resilience/message.ts';
 import type { ResilienceProgress } from '#core/compose/resilience/runner/progress.ts';
@@ -40,13 +40,6 @@ export const resilienceStart = z.strictObject({
   outside: outsidePolicy.optional(),
   /** First rebuilds or restarts the services that have changed, as a retest needs. */
   update: z.boolean().optional(),
-  /** Whether to look for requests if there are none. It does by default. */
-  findsRequests: z.boolean().optional(),
-  /**
-   * Set if the run is compared with a legacy baseline, to the health paths that it mentions. Orrery then looks only for
-   * requests that the baseline's run sent too.
-   */
-  legacyPaths: z.array(z.enum(LEGACY_HEALTH_PATHS)).max(LEGACY_HEALTH_PATHS.length).optional(),
   /** Set if the project is taken down after the run, so that it need not be restored. */
   isTemporary: z.boolean().optional(),
 });

@@ -14,8 +14,6 @@ import { gapOfRate } from '#core/compose/resilience/planning/request-rate.ts';
 import { FAULT_NAMES, type AnyFault } from '#core/compose/resilience/recording/events.ts';
 import { RECORDING_BYTES_MAX } from '#core/compose/resilience/recording/recording-text.ts';
 import { replay } from '#core/compose/resilience/result/build-report.ts';
-import { hasUnfollowedLinks } from '#core/compose/resilience/result/discovery-notes.ts';
-import { healthPathsOf, isLegacy } from '#core/compose/resilience/baseline/legacy-baseline.ts';
 import { readRecording } from '../resilience/recording-file.ts';
 import { hasOpen } from './choose-project.ts';
 import { describeFailure, EXIT, type ExitCode } from '../../shared/command-line/exit.ts';
@@ -143,19 +141,13 @@ async function runOrReplay(
   if (file === undefined) checkSandboxOptions(options);
   if (options.rate !== undefined) gapOfRate(options.rate);
   const baseline = options.baseline === undefined ? null : loadBaseline(options.baseline);
-  // A baseline without `services` is of a release that saw only the project's own traffic.
-  const findsRequests = baseline === null || baseline.services !== undefined;
-  const search = {
-    findsRequests,
-    ...(baseline && isLegacy(baseline) && { legacyPaths: healthPathsOf(baseline) }),
-  };
   const printerFor = (run: ResilienceArguments) =>
     reportPrinter(ports, options, baseline, commandFor(project ?? '.', run));
   if (file === undefined)
     return resilience(
       ports,
       parseProjectArgument(project ?? ''),
-      { ...options, search, preferred: baseline?.requests ?? [] },
+      { ...options, preferred: baseline?.requests ?? [] },
       printerFor(options),
     );
   if (
@@ -220,13 +212,10 @@ const NO_REQUEST_REACHES = 'None of the requests made one service call another, 
 async function resilience(
   ports: CommandPorts,
   project: OpenProjectInput,
-  options: ResilienceArguments & {
-    search: Pick<ResilienceStart, 'findsRequests' | 'legacyPaths'>;
-    preferred: string[];
-  },
+  options: ResilienceArguments & { preferred: string[] },
   print: PrintReport,
 ): Promise<ExitCode> {
-  const { search, save, update = false } = options;
+  const { save, update = false } = options;
   checkOutput(save);
   const settings = settingsOf(ports, options);
   const { requests, storeLogin, outside } = settings;
@@ -237,14 +226,11 @@ async function resilience(
     const { run, failure } = await follow(ports, client, signal, {
       ...(learns(options) && { usesLearned: true }),
       ...settings,
-      ...search,
       isTemporary,
       update: update && !isTemporary && !learns(options),
     });
     if (save !== undefined && run?.recording) withFile(save, () => copyFileSync(run.recording ?? '', save));
-    // A legacy baseline's traffic may all have come from links. The comparison then says what is missing.
-    const isFromLinks = search.legacyPaths && run?.report && hasUnfollowedLinks(run.report);
-    if (failure === null || (failure.code === 'no-traffic' && isFromLinks)) {
+    if (failure === null) {
       hasReport = Boolean(run?.report);
       return run?.report ? print(run.report, run) : EXIT.done;
     }

@@ -27,8 +27,8 @@ function nodesOf({ hostPort, address }: WebPort, healthPaths: string[] = []) {
   ];
 }
 
-async function examine(port: WebPort, options: { healthPaths?: string[]; legacyPaths?: string[] } = {}) {
-  const search = { nodes: nodesOf(port, options.healthPaths), legacyPaths: options.legacyPaths, signal };
+async function examine(port: WebPort, options: { healthPaths?: string[] } = {}) {
+  const search = { nodes: nodesOf(port, options.healthPaths), signal };
   const [site = expect.unreachable()] = await findSites(new Map([[port, await findHome(port, signal)]]), search);
   const attempts = site.pages.map((page) => attemptOf(port, page, page.problem ?? 'kept'));
   return { outcomes: Object.fromEntries(attempts.map(({ path, outcome }) => [path, outcome])), ...offerOf(site, []) };
@@ -68,16 +68,6 @@ test('requests only the home page and health paths, and offers the links', async
   expect([...received].filter((line) => !/^GET \/(?:share\/s3cret|status|.*health.*|readyz\/?)?$/.test(line))).toEqual(
     [],
   );
-});
-
-test.each([
-  ['no links', '', [], ['/', '/health']],
-  ['links', LINKS, [], ['/']],
-  ['links, and a baseline that mentions a path', LINKS, ['/healthz'], ['/', '/healthz']],
-])('for a legacy baseline, a site with %s gets only what was certainly sent', async (_, body, legacyPaths, kept) => {
-  const site = http.createServer(({ url }, response) => response.writeHead(200, url === '/' ? HTML : {}).end(body));
-  const { outcomes } = await examine(await listen(site), { legacyPaths, healthPaths: ['/status'] });
-  expect(Object.keys(outcomes).filter((path) => outcomes[path] === 'kept')).toEqual(kept);
 });
 
 test('a site that responds only to its host name is offered under that name', async () => {

@@ -11,8 +11,9 @@ import type { RequestCheck } from '#core/compose/resilience/facts/preflight.ts';
 import type { ResilienceMessage } from '#core/compose/resilience/message.ts';
 import { callsDuring } from '#core/compose/resilience/planning/propose-requests.ts';
 import type { RecordedEvent } from '#core/compose/resilience/recording/events.ts';
+import { Assessment } from '#core/compose/resilience/result/assessment.ts';
 import { Recorder } from '#core/compose/resilience/recording/recorder.ts';
-import { replay } from '#core/compose/resilience/result/build-report.ts';
+import { buildReport } from '#core/compose/resilience/result/build-report.ts';
 import { discoveryNotes, type Attempt, type AttemptOutcome } from '#core/compose/resilience/result/discovery-notes.ts';
 import { isDown, type NodeSnapshot } from '#core/shared/state/cluster-snapshot.ts';
 import { findHome, type Page } from './find-pages.ts';
@@ -41,12 +42,11 @@ export type FoundRequests = { requests: RequestSpec[]; notes: ResilienceMessage[
 
 /**
  * Returns GET requests that work and make one service call another, for the published ports that have no traffic yet.
- * `legacyPaths` and `outside` are as in `ResilienceStart`. Rejects if `signal` aborts.
+ * `outside` is as in `ResilienceStart`. Rejects if `signal` aborts.
  */
 export async function findRequests(
   client: Client,
   signal: AbortSignal,
-  legacyPaths?: readonly string[],
   outside?: OutsidePolicy,
 ): Promise<FoundRequests> {
   const nodes = (await client.call('cluster.picture', undefined)).nodes.filter((node) => !isDown(node));
@@ -54,13 +54,9 @@ export async function findRequests(
   const done = observing.adopt(new AbortController(), (controller) => controller.abort());
   const calls = observeCalls(client, () => nodes, done.signal);
   const { ports, skipped } = await idleWebPorts(client, nodes, signal);
-  // A legacy baseline's run reached only the ports on 127.0.0.1.
-  const homes = await awaitHomes(
-    ports.filter(({ address }) => !legacyPaths || address === undefined),
-    signal,
-  );
+  const homes = await awaitHomes(ports, signal);
   const deadline = AbortSignal.any([signal, AbortSignal.timeout(SEARCH_MS)]);
-  const sites = await findSites(homes, { nodes, legacyPaths, signal: deadline });
+  const sites = await findSites(homes, { nodes, signal: deadline });
   signal.throwIfAborted();
   if (sites.length > 0 && outside !== 'allow' && outside !== 'block') {
     await delay(2 * REPORTED_WITHIN_MS, undefined, { signal });
@@ -172,10 +168,12 @@ async function preflight(
   const [sending, capturing, recorder] = [new AbortController(), new AbortController(), new Recorder()];
   const snapshot = () => client.call('cluster.picture', undefined);
   const startMs = Date.now();
-  const events: RecordedEvent[] = recorder.snapshot(await snapshot(), startMs);
+  const assessment = new Assessment();
+  const record = (...events: RecordedEvent[]): void => events.forEach((event) => assessment.add(event));
+  record(...recorder.snapshot(await snapshot(), startMs));
   const capture = async (): Promise<void> => {
     for await (const report of client.stream('projects.captures', undefined, capturing.signal))
-      events.push(...recorder.capture(report, Date.now()));
+      record(...recorder.capture(report, Date.now()));
   };
   try {
     // Without captures, no candidate is seen to reach a service, and none is kept.
@@ -189,8 +187,8 @@ async function preflight(
     const atMs = Date.now();
     sending.abort();
     await delay(REPORTED_WITHIN_MS, undefined, { signal });
-    events.push({ type: 'workload', atMs, requests: evidence(), warnings: [] }, { type: 'observed', atMs, startMs });
-    return replay(events).requests ?? [];
+    record({ type: 'workload', atMs, requests: evidence(), warnings: [] }, { type: 'observed', atMs, startMs });
+    return buildReport(assessment, atMs).requests ?? [];
   } finally {
     sending.abort();
     capturing.abort();

@@ -1,12 +1,7 @@
 /** Examines the site on each published port: which of its pages work, and which links its home page has. */
 import { subject } from '#containers/compose/tap/decoders/names.ts';
 import type { RequestOffer } from '#contract/resilience-schema.ts';
-import {
-  checkedPathsOf,
-  LEGACY_HEALTH_PATHS,
-  USUAL_HEALTH_PATHS,
-  type WebPort,
-} from '#core/compose/workload/found-requests.ts';
+import { checkedPathsOf, USUAL_HEALTH_PATHS, type WebPort } from '#core/compose/workload/found-requests.ts';
 import { linksIn, quotablePath, type PageLink } from '#core/compose/workload/page-links.ts';
 import type { RequestSpec } from '#core/shared/input/request-spec.ts';
 import type { Attempt, AttemptOutcome } from '#core/compose/resilience/result/discovery-notes.ts';
@@ -15,26 +10,15 @@ import { findHealthPages, worksByAddress, type Page } from './find-pages.ts';
 
 /** `origin` starts the address of a request to the site. */
 type Site = { port: WebPort; origin: string; pages: Page[]; links: PageLink[] };
-type Search = {
-  nodes: readonly Pick<NodeSnapshot, 'node' | 'service'>[];
-  /** As in `ResilienceStart`. */
-  legacyPaths?: readonly string[] | undefined;
-  signal: AbortSignal;
-};
+type Search = { nodes: readonly Pick<NodeSnapshot, 'node' | 'service'>[]; signal: AbortSignal };
 
 /** Never rejects. */
-export function findSites(homes: ReadonlyMap<WebPort, Page>, search: Search): Promise<Site[]> {
-  const found = [...homes].map(([port, home]) => ({ port, home, links: linksIn(home.html ?? '', home.url) }));
-  // Links could crowd out a health path. Without any, the run of a legacy baseline can be repeated exactly.
-  const hasLinks = found.some(({ links }) => links.length > 0);
-  const legacyPaths = search.legacyPaths && (hasLinks ? search.legacyPaths : LEGACY_HEALTH_PATHS);
-  return Promise.all(found.map(({ port, home, links }) => findSite(port, home, links, { ...search, legacyPaths })));
-}
+export const findSites = (homes: ReadonlyMap<WebPort, Page>, search: Search): Promise<Site[]> =>
+  Promise.all([...homes].map(([port, home]) => findSite(port, home, search)));
 
-async function findSite(port: WebPort, home: Page, links: PageLink[], search: Search): Promise<Site> {
-  const health = await (search.legacyPaths === undefined
-    ? healthPages(port, home, search)
-    : legacyHealthPages(port, home, search.legacyPaths, search.signal));
+async function findSite(port: WebPort, home: Page, search: Search): Promise<Site> {
+  const links = linksIn(home.html ?? '', home.url);
+  const health = await healthPages(port, home, search);
   const pages = [home, ...health].map((page, index, all): Page => {
     const isDuplicate = all.slice(0, index).some(({ url }) => url.href === page.url.href);
     return isDuplicate ? { ...page, problem: page.problem ?? 'redundant' } : page;
@@ -54,15 +38,6 @@ async function healthPages(port: WebPort, home: Page, { nodes, signal }: Search)
   return pages.map((page) =>
     !checked.includes(page.path) && /<[a-z!]/i.test(page.html ?? '') ? asFallback(page) : page,
   );
-}
-
-/** A legacy baseline's run used at most the first path that worked at once and was not HTML. */
-async function legacyHealthPages(port: WebPort, home: Page, paths: readonly string[], signal: AbortSignal) {
-  const pages = (await findHealthPages(port, home, paths, signal)).map((page) =>
-    page.html !== null || page.url.pathname !== page.path ? asFallback(page) : page,
-  );
-  const first = pages.find(({ problem }) => problem === null);
-  return pages.map((page): Page => (page === first ? page : { ...page, problem: page.problem ?? 'redundant' }));
 }
 
 export const requestFor = ({ url }: Page): RequestSpec => ({

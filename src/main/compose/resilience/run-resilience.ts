@@ -54,10 +54,6 @@ export type ResilienceOptions = RunnerOptions & {
   /** Watches for calls that leave the project, and applies the policy `outside` to them. */
   guard?: OutsideGuard;
   outside?: ResilienceStart['outside'];
-  /** Whether to look for requests if none is named. The default is true. */
-  findsRequests?: boolean | undefined;
-  /** As in `ResilienceStart`. */
-  legacyPaths?: readonly string[] | undefined;
   /** Receives the links that the search for requests saw. */
   onOffer?(offer: RequestOffer): void;
   /** The connections to test, such as `api -> store`. An empty list selects all. */
@@ -90,8 +86,7 @@ export async function runResilience(options: ResilienceOptions): Promise<Resilie
     options.onProgress({ step: 'waiting', trial: null, done: 0, of: 0, leftMs: 0 });
     await awaitReady(client, signal);
     const named = [...options.requests, ...(options.learned?.requests ?? [])];
-    const finds = named.length === 0 && options.findsRequests !== false;
-    const found = finds ? await findRequests(client, signal, options.legacyPaths, options.outside) : null;
+    const found = named.length === 0 ? await findRequests(client, signal, options.outside) : null;
     if (found !== null) options.onOffer?.(found.offer);
     const notes = (found?.notes ?? []).map((note): Input => ({ type: 'note', atMs: Date.now(), note }));
     return await guardRun(
