@@ -53,8 +53,14 @@ export function webPortsOf(nodes: readonly ProjectNode[], connections: readonly 
 }
 
 /** The health paths of the release that followed links, in the order in which it tried them. */
-export const LEGACY_HEALTH_PATHS = ['/health', '/healthz', '/api/health', '/actuator/health'];
-export const USUAL_HEALTH_PATHS = [...LEGACY_HEALTH_PATHS, '/server/health', '/readyz'];
+export const USUAL_HEALTH_PATHS = [
+  '/health',
+  '/healthz',
+  '/api/health',
+  '/actuator/health',
+  '/server/health',
+  '/readyz',
+];
 const CHECKED_PATHS_MAX = 6;
 
 /**

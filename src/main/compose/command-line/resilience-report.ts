@@ -6,13 +6,13 @@ import {
   BASELINE_BYTES_MAX,
   baselineText,
   checkBaselineSize,
+  compareWithBaseline,
   describeComparison,
   readBaseline,
   type Baseline,
   type BaselineDifference,
 } from '#core/compose/resilience/baseline/baseline.ts';
 import { coverageOf } from '#core/compose/resilience/result/coverage.ts';
-import { compareLikeForLike } from '#core/compose/resilience/baseline/legacy-baseline.ts';
 import { outcomeOf } from '#core/compose/resilience/baseline/outcome.ts';
 import { reportHtml } from '#core/compose/resilience/formats/report-html.ts';
 import { reportJson } from '#core/compose/resilience/formats/report-json.ts';
@@ -44,9 +44,8 @@ export function reportPrinter(
   const { baseline: file = '', report: page, junit, json, verbose: isVerbose = false } = options;
   for (const output of [page, junit]) checkOutput(output);
   return (report, { outputs, offer } = { outputs: {} }) => {
-    const result = baseline && compareLikeForLike(baseline, report);
-    const { comparison = null, outcome = outcomeOf(report, null) } = result ?? {};
-    const needsRequests = describeDifferences(result?.needsRequests);
+    const comparison = baseline && compareWithBaseline(baseline, report);
+    const outcome = outcomeOf(report, comparison);
     const unsent = (baseline?.requests ?? []).filter((one) => !report.requests?.some(({ request }) => request === one));
     const [worse = [], notCompared = [], added = []] = [
       comparison?.worse,
@@ -63,17 +62,16 @@ export function reportPrinter(
         ? []
         : [`${file} was written with requests that this run did not send: ${unsent.join(', ')}.`]),
       ...(summary === null ? [] : [`${summary}.`]),
-      ...(needsRequests.length === 0 ? [] : [legacyAdvice(file, needsRequests.length)]),
     ];
     const compared = [
       ...fixed.filter((line) => !text.includes(line)),
       ...worse.map((line) => `worse than ${file}: ${line}`),
       ...notCompared.map((line) => `not compared: ${line}`),
-      ...needsRequests.map((line) => `not comparable: ${line}`),
       ...added,
       ...remarks,
     ];
-    const described = { summary, worse, notCompared, needsRequests, unsent, added, fixed };
+    // `needsRequests` is a documented field, which no baseline fills any more.
+    const described = { summary, worse, notCompared, needsRequests: [], unsent, added, fixed };
     const unconfirmed = comparison?.unconfirmed.map(unconfirmedLine);
     const lines = json
       ? [
@@ -111,10 +109,6 @@ export function loadBaseline(file: string): Baseline | null {
   checkBaselineSize(bytes.length, file);
   return readBaseline(bytes, file);
 }
-
-const legacyAdvice = (file: string, count: number): string =>
-  `Not comparable, and ignored for the exit code: ${count}. ${file} may have been written from links, which Orrery no longer follows. ` +
-  'Name those pages with --request, and write the file again.';
 
 function describeDifferences(differences: readonly BaselineDifference[] = []): string[] {
   return differences.map(({ edge, fault, said }) => `${edge}, ${fault}: ${englishText(said)}`);

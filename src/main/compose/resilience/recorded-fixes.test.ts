@@ -150,11 +150,7 @@ test('checks that neither of two merged runs selected are skipped, not inconclus
   expect(coverageOf(merged)).toMatchObject({ judged: 6, inconclusive: 0 });
 });
 
-test('a baseline fails on a new kind of weak spot only if it was saved by a release that knew the kind', () => {
-  const current = readBaseline(Buffer.from(baselineText(reportOf('orders-none'))), 'base.json');
-  const earlier = { resilience: current.resilience, connections: current.connections };
-  const outcomes = (name: string) =>
-    [earlier, current].map((baseline) => outcomeOf(reportOf(name), compareWithBaseline(baseline, reportOf(name))));
-  expect(outcomes('orders-crash')).toEqual(['done', 'failed']);
-  expect(outcomes('orders-no-timeout')).toEqual(['failed', 'failed']);
+test.each(['orders-crash', 'orders-no-timeout'])('a baseline fails on the new weak spot of %s', (name) => {
+  const baseline = baselineOf(reportOf('orders-none'));
+  expect(outcomeOf(reportOf(name), compareWithBaseline(baseline, reportOf(name)))).toBe('failed');
 });

@@ -61,26 +61,3 @@ test.each<[string, Cell[], WeaknessKind, boolean]>([
 ])('a weak spot that %s', (_, before, kind, isNew) => {
   expect(worse(reportOf(...before), weak('refused', kind))).toEqual(isNew ? [`new weak spot: ${kind}`] : []);
 });
-
-function exitsAt(atMs: number): Cell {
-  const evidence = {
-    steps: [{ type: 'exit' as const, service: 'api', exitCode: 1, atMs }],
-    faultMs: 30_000,
-    watchedMs: 40_000,
-  };
-  const cell = weak('refused', 'caller-ends');
-  return { ...cell, weaknesses: cell.weaknesses.map((weakness) => ({ ...weakness, evidence })) };
-}
-
-test.each([
-  ['a half response', weak('hung', 'no-timeout', '.body'), 0],
-  ['any hang', weak('hung', 'no-timeout'), 1],
-  ['a long outage', exitsAt(20_000), 0],
-  ['any outage', exitsAt(500), 1],
-  ['the end of an outage', exitsAt(30_500), 1],
-])('a baseline of milder faults, and a weak spot that %s shows', (_, cell, count) => {
-  const current = baselineOf(reportOf(cellOf(cell.fault)));
-  const earlier = compareWithBaseline({ ...current, revision: undefined }, reportOf(cell));
-  expect([earlier.worse.length, earlier.added.length]).toEqual([count, 1 - count]);
-  expect(compareWithBaseline(current, reportOf(cell)).worse).toHaveLength(1);
-});

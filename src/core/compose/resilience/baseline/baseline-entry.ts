@@ -57,36 +57,21 @@ export const entrySchema = z.object({
 });
 export type BaselineEntry = z.infer<typeof entrySchema>;
 
-/** Entries without `recoveredUpToMs` are of releases whose outages were shorter than this. */
-const EARLIER_OUTAGE_MS = 20_000;
-
 export const raceOf = ({ race }: Weakness): string[] => (race ? [`${race.request}: ${race.effect}`] : []);
 
-/**
- * Describes the first way, other than a new weak spot, in which the check is worse than `before`; null if there is none.
- * @param readBodies whether the baseline's run saw the failures that only a body shows
- */
-export function findRegression(
-  before: BaselineEntry,
-  cell: Cell,
-  after: BaselineEntry,
-  readBodies: boolean,
-): ResilienceMessage | null {
-  const isHidden = ({ failsByBody }: OperationResult): boolean => !readBodies && failsByBody === true;
-  const failing = operationsIn(cell, (operation) => isFailing(operation) && !isHidden(operation));
-  const isBroken = after.state === 'broken' && (failing.length > 0 || !cell.operations.some(isHidden));
+/** Describes the first way, other than a new weak spot, in which the check is worse than `before`; null if there is none. */
+export function findRegression(before: BaselineEntry, cell: Cell, after: BaselineEntry): ResilienceMessage | null {
+  const failing = operationsIn(cell, isFailing);
+  const isBroken = after.state === 'broken';
   const wasWorking = before.state === 'fine' || before.state === 'slower';
   const hasNewFailure = failing.some((operation) => before.unaffected?.includes(operation));
   if (hasNewFailure || (wasWorking && isBroken && cell.fault !== 'cut')) return message('resilience.worse.fails');
-  // A backoff grows with the outage.
-  const isLongOutage = cell.fault === 'refused' && (cell.exposure?.outageMs ?? 0) > EARLIER_OUTAGE_MS;
-  const upToMs = before.recoveredUpToMs ?? (isLongOutage ? Infinity : undefined);
   const figures = [
     // The baseline stores no added latency for a check that was `fine`.
     ['addedMs', before.state === 'fine' ? 0 : before.addedMs, before.addedUpToMs, TOLERANCES.regression],
     ['givesUpAfterMs', before.givesUpAfterMs, undefined, TOLERANCES.regression],
     ['longestWaitMs', before.longestWaitMs ?? null, undefined, TOLERANCES.regression],
-    ['recoveredMs', before.recoveredMs, upToMs, TOLERANCES.slowerRecovery],
+    ['recoveredMs', before.recoveredMs, before.recoveredUpToMs, TOLERANCES.slowerRecovery],
   ] as const;
   for (const [field, previous, highest, tolerance] of figures) {
     const current = after[field] ?? null;

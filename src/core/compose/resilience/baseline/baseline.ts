@@ -25,8 +25,13 @@ import { isStoreLink } from '../result/coverage.ts';
 import { checksOf, REPORT_VERSION, type ResilienceReport } from '../result/report.ts';
 import { changedDestinations, pinnedDestination } from '../audit/pinned.ts';
 import { destinationsOf, destinationsToPin } from '../audit/summary.ts';
-import { ACCEPTS_RARE_STATES, READS_BODIES, REVISION, revisionOf, unknownTo } from './revisions.ts';
 import { compareWrites, writeEntries, writeEntriesOf } from './write-entries.ts';
+
+/**
+ * Raised by a release that finds more in an unchanged project. A baseline of an earlier revision cannot tell such a
+ * finding from a regression, so what is worse is listed, and does not fail the run.
+ */
+const REVISION = 3;
 
 const entries = z.record(z.string(), z.partialRecord(z.enum(FAULT_NAMES), entrySchema));
 /** `services` is missing in the baselines of earlier releases, which know only the first faults and weak spots. */
@@ -43,6 +48,8 @@ const baselineFile = z.object({
   writes: writeEntries.optional(),
 });
 export type Baseline = z.infer<typeof baselineFile>;
+
+const isOlder = ({ revision = 0 }: Baseline): boolean => revision < REVISION;
 
 const kindsOf = (some: readonly Weakness[]): string => [...new Set(some.map(({ kind }) => kind))].toSorted().join(', ');
 const isConclusive = ({ state }: Cell): boolean => state !== 'unclear';
@@ -118,14 +125,14 @@ export type BaselineComparison = {
   excluded: number;
   /**
    * Checks that are new since the baseline and found no weak spot. New checks with a weak spot are listed in `worse`, unless
-   * the baseline predates that kind of check.
+   * the baseline is outdated.
    */
   added: BaselineDifference[];
   /** Weak spots of the baseline that are gone. */
   fixed: Fix[];
   /** Those that this run neither shows nor shows to be fixed. */
   unconfirmed: Unconfirmed[];
-  /** Whether the baseline predates some of this run's faults or weak spots, and so should be written again. */
+  /** Whether the baseline has an earlier revision, and so guards against nothing until it is written again. */
   isOutdated: boolean;
 };
 
@@ -149,7 +156,6 @@ function isListed(baseline: Baseline, edge: ServiceEdge, fault: FaultName, weakn
     const known = Object.values({ ...baseline.connections, ...baseline.services })
       .flatMap((faults) => Object.values(faults))
       .flatMap((entry) => unevenIn(entry.shownBy?.[kind]));
-    // Before revision 3, an entry named only one of the requests that go wrong.
     const places = [...known, ...unevenIn({ destinations: baseline.destinations ?? [] })];
     return known.length > 0 && unevenIn(shownBy).every((place) => places.includes(place));
   }
@@ -175,16 +181,13 @@ function subjectOf(key: string): ServiceEdge {
   return to === undefined ? serviceSubject(from) : { from, to, port: Number(port ?? -1) };
 }
 
-/** An entry without `requests` is too old to tell whether this run repeats it. */
+/** An outdated baseline may have reported a weak spot under another name, or one that never was a defect. */
 function retestBaseline(baseline: Baseline, report: ResilienceReport) {
   const entryOf = entriesOf(baseline);
   const retested = checksOf(report).flatMap(({ edge, cell }) => {
     const before = entryOf(edge, cell.fault);
     const { requests, weaknesses = [], shownBy } = before ?? {};
-    // A weak spot that the baseline's release could not tell apart may be an old one under another name.
-    if (requests === undefined || unknownTo(revisionOf(baseline), cell, before, report).length > 0) return [];
-    // That release took such failures for successes, so it may have reported what never was a defect.
-    if (revisionOf(baseline) < READS_BODIES && cell.operations.some(({ failsByBody }) => failsByBody)) return [];
+    if (requests === undefined || isOlder(baseline)) return [];
     return weaknesses.filter(isWeaknessKind).map((kind) => {
       const reason = whyNotFixed(cell, cellsOf(report, edge), kind, { ...shownBy?.[kind], requests });
       return { edge, cell, kind, reason };
@@ -201,10 +204,7 @@ function compareDestinations(
   const [{ audit }, checks] = [report, checksOf(report)];
   const check = checks.find(({ cell }) => cell.counted !== undefined) ?? checks[0];
   if (audit === undefined || check === undefined) return { worse: [], notCompared: [] };
-  const destinations = (baseline.destinations ?? []).map((one) =>
-    one.isUneven && revisionOf(baseline) < ACCEPTS_RARE_STATES ? { ...one, states: [] } : one,
-  );
-  const expected = destinations.filter(({ request, name }) =>
+  const expected = (baseline.destinations ?? []).filter(({ request, name }) =>
     audit.requests.some(
       (sent) =>
         sent.request === request && !sent.rejected.some(({ key, reason }) => key === name && reason === 'ignored'),
@@ -223,7 +223,12 @@ function compareDestinations(
 }
 
 export function compareWithBaseline(baseline: Baseline, report: ResilienceReport): BaselineComparison {
-  const revision = revisionOf(baseline);
+  const result = compareStrictly(baseline, report);
+  if (!isOlder(baseline)) return result;
+  return { ...result, worse: [], added: [...result.worse, ...result.added], isOutdated: true };
+}
+
+function compareStrictly(baseline: Baseline, report: ResilienceReport): BaselineComparison {
   const [writes, destinations] = [compareWrites(baseline.writes, report), compareDestinations(baseline, report)];
   const { fixed, unconfirmed } = retestBaseline(baseline, report);
   const result: BaselineComparison = {
@@ -240,26 +245,19 @@ export function compareWithBaseline(baseline: Baseline, report: ResilienceReport
     const check = { edge: keyOf(edge), fault: cell.fault };
     const before = entryOf(edge, cell.fault);
     const hasVerdict = before !== undefined && (before.state !== 'unclear' || before.weaknesses.length > 0);
-    const unknown = unknownTo(revision, cell, before, report);
-    const fresh = cell.weaknesses.filter((one) => !unknown.includes(one) && !isListed(baseline, edge, cell.fault, one));
+    const fresh = cell.weaknesses.filter((one) => !isListed(baseline, edge, cell.fault, one));
     const said =
       fresh.length > 0
         ? message('resilience.worse.weak', { kinds: kindsOf(fresh) })
         : before === undefined
           ? null
-          : findRegression(before, cell, toEntry(report, edge, cell), revision >= READS_BODIES);
-    result.isOutdated ||= unknown.length > 0 || (revision < REVISION && before === undefined);
+          : findRegression(before, cell, toEntry(report, edge, cell));
     if (hasVerdict) result.compared += 1;
     if (said !== null) result.worse.push({ ...check, said });
-    else if (unknown.length > 0)
-      result.added.push({
-        ...check,
-        said: message('resilience.baseline.new-kind', { kinds: kindsOf(unknown) }),
-      });
     else if (!hasVerdict) result.added.push({ ...check, said: message('resilience.baseline.added') });
   }
   const isSelected = edgeFilter(report.only ?? []);
-  // Links within a replicated store are not tested, but baselines from earlier releases contain them.
+  // A connection may have become a link within a replicated store, which is not tested.
   const storeLinks = new Set(
     (report.untested ?? []).filter(isStoreLink).map((link) => normalizeEdge(connectionKey(link))),
   );

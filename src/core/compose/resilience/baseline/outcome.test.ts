@@ -203,12 +203,13 @@ describe('against a baseline', () => {
     expect(() => checkBaselineSize(2 ** 20 + 1, 'base.json')).toThrow('base.json is larger than 1 MiB');
   });
 
-  test('a file written by commit a295cf7c is read in full, and still detects regressions', () => {
+  test('a file written by commit a295cf7c is read in full, and lists what is worse', () => {
     const released = readFileSync(new URL('./fixtures/baseline-a295cf7c.json', import.meta.url), 'utf8');
     expect(read(released)).toEqual(JSON.parse(released));
     const now = (state: CellState) =>
       report([{ ...row('store', cell(state)), from: 'api' }], { only: ['api -> store'] });
-    expect([outcome(now('broken'), released), outcome(now('weak'), released)]).toEqual(['done', 'failed']);
+    const listed = (state: CellState) => compareWithBaseline(read(released), now(state)).added.length;
+    expect([listed('broken'), listed('weak'), outcome(now('weak'), released)]).toEqual([0, 1, 'done']);
   });
 });
 

@@ -36,12 +36,6 @@ export function discoveryNotes(attempts: readonly Attempt[], linkCount: number):
 
 export const isDiscoveryNote = ({ text }: ResilienceMessage): boolean => text.startsWith('resilience.discovery.');
 
-/** Whether the run had no named requests, and found a home page with links. False if it could not observe a page. */
-export function hasUnfollowedLinks({ notes }: { notes: readonly ResilienceMessage[] }): boolean {
-  const has = (kind: string): boolean => notes.some(({ text }) => text === `resilience.discovery.${kind}`);
-  return has('links') && !has('unobserved');
-}
-
 /** The services that only further requests can reach. */
 export const unreachedIn = ({
   untested = [],

@@ -278,7 +278,7 @@ test('a baseline from before the audit lists its weak spots as new, and a later 
   const sound = run(receipts(), 'stop kill').report;
   const lossy = run(receipts({ consumer: { acknowledges: 'first' } }), 'stop kill').report;
   const current = readBaseline(Buffer.from(baselineText(sound)), 'base.json');
-  const { requests: _, ...earlier } = current;
+  const { revision: _, ...earlier } = current;
   expect(compareWithBaseline(earlier, lossy)).toMatchObject({ worse: [], isOutdated: true });
   expect(outcomeOf(lossy, compareWithBaseline(current, lossy))).toBe('failed');
 });

@@ -62,14 +62,4 @@ export const discoveryTexts = {
     '{count, plural, one {# lien n’a pas été suivi} other {# liens n’ont pas été suivis}}, car un lien peut modifier des données',
     '{count, plural, one {No se siguió # enlace} other {No se siguieron # enlaces}}, porque un enlace puede cambiar datos',
   ],
-  'resilience.discovery.mix': [
-    '{change}, but this depends on the mix of requests',
-    '{change}, mais cela dépend du mélange de requêtes',
-    '{change}, pero esto depende de la mezcla de peticiones',
-  ],
-  'resilience.discovery.not-resent': [
-    'its weak spot was seen with {names}',
-    'son point faible a été vu avec {names}',
-    'su punto débil se vio con {names}',
-  ],
 } satisfies Record<string, Text>;

@@ -150,8 +150,8 @@ export const trafficTexts = {
     'punto débil que la referencia no conoce: {kinds}',
   ],
   'resilience.comparison.outdated': [
-    'it predates some faults and weak spots, so write it again',
-    'elle est antérieure à certaines pannes et à certains points faibles : réécrivez-la',
-    'es anterior a algunos fallos y puntos débiles, así que escríbala de nuevo',
+    'it is from an earlier Orrery, so nothing counts as worse until you write it again',
+    'elle vient d’un Orrery antérieur : rien ne compte comme pire tant que vous ne l’avez pas réécrite',
+    'es de un Orrery anterior, así que nada cuenta como peor hasta que la escriba de nuevo',
   ],
 } satisfies Record<string, Text>;
