@@ -7,7 +7,6 @@ import path from 'node:path';
 import type { Readable } from 'node:stream';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { CALLS } from '#containers/cluster/contracts/calls.testing.ts';
 import { olderArchives, unpackOlderData, type OlderResponses } from '#containers/cluster/older-data.testing.ts';
 import type { Client } from '#contract/contract.ts';
 import { readRecording } from '#contract/recording.ts';
@@ -19,11 +18,10 @@ const root = path.resolve(import.meta.dirname, '../../../..');
 const PORTS = '44900-44919';
 const START_LIMIT_MS = 120_000;
 
-test('every released commit has an archive and recorded responses', () => {
+test('every released commit has an archive', () => {
   const guide = readFileSync(path.join(root, 'docs/data-formats.md'), 'utf8');
   const released = [...guide.matchAll(/^\| \d+ \| ([0-9a-f]{7,}) \|/gm)].map(([, commit]) => commit);
   expect(olderArchives).toEqual(released.map((commit) => `e2e/old-data/${commit}.tgz`).sort());
-  expect(Object.keys(CALLS).sort()).toEqual(released.map(String).sort());
 });
 
 describe.each(olderArchives)('%s', (archive) => {

@@ -1,48 +1,81 @@
-/** Resilience recordings and baselines that earlier releases wrote, replayed and compared by this one. */
+/** Resilience recordings, baselines and reports that earlier releases wrote, replayed and compared by this one. */
 import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
+import { reportText } from '#core/compose/resilience/formats/report-text.ts';
+import type { ResilienceReport } from '#core/compose/resilience/result/report.ts';
+import { SavedRuns } from '../../compose/resilience/saved-runs.ts';
 import { fakePorts, RunningCommand } from '../command-line/command-line.testing.ts';
 
 const folder = path.resolve(import.meta.dirname, '../../../../e2e/old-data');
 const home = mkdtempSync(path.join(os.tmpdir(), 'orrery-older-resilience-'));
 afterAll(() => rmSync(home, { recursive: true }));
 
-/** What each release reported, and what it missed. */
-const WEAK_SPOTS: Record<string, Record<'reported' | 'missed', string[]>> = {
+/** The kinds of weak spot that each release reported. */
+const WEAK_SPOTS: Record<string, string[]> = {
   // An API that has no timeout, and exits at once on SIGTERM.
-  c42178da: { reported: ['no-timeout', 'drops-requests'], missed: [] },
+  c42178da: ['no-timeout', 'drops-requests'],
   // An API that inserts an order, and then with one retry a row of `print_jobs`.
-  '2c20a8f8': { reported: ['partial-write'], missed: ['repeated-write'] },
+  '2c20a8f8': ['partial-write'],
   // examples/tickets, audited through `--read`.
-  '1a7a61bd': { reported: ['repeated-write', 'no-timeout'], missed: [] },
+  '1a7a61bd': ['repeated-write', 'no-timeout'],
+  // examples/orders, in a sandbox.
+  '1d895793': ['race', 'partial-write', 'misleading-status'],
 };
+
+const fileOf = (commit: string, extension: string): string => path.join(folder, `${commit}.${extension}`);
+
+async function replay(commit: string, baseline: string) {
+  const args = ['resilience', '--replay', fileOf(commit, 'jsonl.gz'), '--json', '--baseline', baseline];
+  const { code, out } = await new RunningCommand(args, fakePorts(home)).ended;
+  return { code, result: JSON.parse(out) as unknown };
+}
+
+/** Writes the commit's baseline as it would be if its run had not found this kind of weak spot. */
+function baselineWithout(commit: string, kind: string): string {
+  const isOfKind = (item: unknown): boolean => item === kind || (item as { kind?: string }).kind === kind;
+  const baseline: unknown = JSON.parse(readFileSync(fileOf(commit, 'baseline'), 'utf8'), (_, value: unknown) =>
+    Array.isArray(value) ? value.filter((item) => !isOfKind(item)) : value,
+  );
+  const file = path.join(home, `${commit}-${kind}.json`);
+  writeFileSync(file, JSON.stringify(baseline));
+  return file;
+}
 
 test('every recording has its weak spots listed', () => {
   const expected = Object.keys(WEAK_SPOTS).map((commit) => `${commit}.jsonl.gz`);
   expect(globSync('*.jsonl.gz', { cwd: folder }).sort()).toEqual(expected.sort());
 });
 
-describe.each(Object.entries(WEAK_SPOTS))('%s', (commit, { reported, missed }) => {
-  const baseline = path.join(folder, `${commit}.baseline`);
-  const replay = (...options: string[]) => {
-    const args = ['resilience', '--replay', path.join(folder, `${commit}.jsonl.gz`), '--json', ...options];
-    return new RunningCommand(args, fakePorts(home)).ended;
-  };
+describe.each(Object.entries(WEAK_SPOTS))('%s', (commit, kinds) => {
+  const isOutdated = commit !== '1d895793';
 
   test('its recording is no worse than its baseline, and nothing in it counts as fixed', async () => {
-    const { code, out } = await replay('--baseline', baseline);
-    const added = missed.map((kind) => expect.stringContaining(kind));
-    expect(JSON.parse(out)).toMatchObject({ baseline: { worse: [], notCompared: [], added, fixed: [] } });
-    expect(code).toBe(0);
+    expect(await replay(commit, fileOf(commit, 'baseline'))).toMatchObject({
+      code: 0,
+      result: { baseline: { worse: [], notCompared: [], fixed: [], isOutdated } },
+    });
   });
 
-  test.each(reported)('its recording still shows %s, which fails a baseline that lacks it', async (kind) => {
-    const stricter = path.join(home, `${commit}-${kind}.json`);
-    writeFileSync(stricter, readFileSync(baseline, 'utf8').replace(`"${kind}"`, ''));
-    const { code, out } = await replay('--baseline', stricter);
-    expect(JSON.parse(out)).toMatchObject({ worse: [expect.any(String)] });
-    expect(code).toBe(1);
+  test.each(kinds)('its recording still shows %s, which only an outdated baseline may lack', async (kind) => {
+    const naming: unknown = expect.arrayContaining([expect.stringContaining(kind)]);
+    expect(await replay(commit, baselineWithout(commit, kind))).toMatchObject(
+      isOutdated ? { code: 0, result: { baseline: { added: naming } } } : { code: 1, result: { worse: naming } },
+    );
   });
 });
+
+test.each(globSync('*.report', { cwd: folder }))(
+  'the saved report %s is listed, and shows its findings',
+  async (name) => {
+    const [commit, text] = [path.parse(name).name, readFileSync(path.join(folder, name), 'utf8')];
+    const { startedAtMs, project } = JSON.parse(text) as ResilienceReport;
+    const runs = mkdtempSync(path.join(home, 'runs-'));
+    writeFileSync(path.join(runs, `${Math.floor(startedAtMs)}.report.json`), text);
+    const saved = new SavedRuns(runs);
+    expect(await saved.list()).toMatchObject([{ project, startedAtMs }]);
+    const shown = reportText((await saved.read(startedAtMs)) ?? expect.unreachable(), { width: 200 });
+    for (const kind of WEAK_SPOTS[commit] ?? expect.unreachable()) expect(shown).toContain(`#${kind})`);
+  },
+);
