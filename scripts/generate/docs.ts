@@ -14,15 +14,15 @@ const root = path.resolve(import.meta.dirname, '../..');
 
 function errorReference(): string {
   const rows = Object.entries(ERRORS).map(
-    ([code, { status, definite = true, former, what, todo }]) =>
-      `| \`${code}\`${former === undefined ? '' : ` (\`${former}\`)`} | ${status} | ${definite ? 'yes' : 'no'} | ${what} | ${todo} |`,
+    ([code, { status, definite = true, what, todo }]) =>
+      `| \`${code}\` | ${status} | ${definite ? 'yes' : 'no'} | ${what} | ${todo} |`,
   );
   return [
     '# Error reference',
     '',
     'Every error of Orrery, at the HTTP APIs, on the command line and in the window, carries one of these codes.',
-    '*Definite* says whether the operation certainly did not happen. A code in brackets is the one of earlier releases,',
-    'which answers carry as `former_code`. Generated from `containers/shared/protocol/error-table.ts`.',
+    '*Definite* says whether the operation certainly did not happen.',
+    'Generated from `containers/shared/protocol/error-table.ts`.',
     '',
     '| Code | HTTP | Definite | What happened | What to do |',
     '| --- | --- | --- | --- | --- |',

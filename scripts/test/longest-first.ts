@@ -14,7 +14,6 @@ const LONGEST: Record<string, string[]> = {
     'mongodb-tracker',
     'older-data',
     'hot-reload',
-    'contracts',
     'faults',
     'deb',
     'run-scenario',

@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import { BULK_RECORDS_MAX, LIST_LIMIT_MAX } from '#containers/cluster/protocol/record-limits.ts';
 import { bulkRecord } from '#containers/cluster/protocol/records.ts';
-import { BATCH_TASKS_MAX, STATUS_FILTERS, TASK_KINDS, taskFilter, TASKS_LIMIT_MAX } from '#protocol/tasks.ts';
+import { BATCH_TASKS_MAX, TASK_STATUSES, TASK_KINDS, taskFilter, TASKS_LIMIT_MAX } from '#protocol/tasks.ts';
 import { COURSE_PORTS } from '#core/cluster/course/course-ports.ts';
 import { EXPORT_FORMATS } from '#core/cluster/export/exported-cluster.ts';
 import type { FaultEnd, Measure, Measured } from '#core/shared/faults/fault.ts';
@@ -17,7 +17,7 @@ const taskId = z.string().min(1).max(200);
 /** Requests a page of tasks, newest first. `after` is the last task id of the previous page. */
 export const taskSearch = z.strictObject({
   ...taskFilter.shape,
-  status: z.enum(STATUS_FILTERS).optional(),
+  status: z.enum(TASK_STATUSES).optional(),
   after: taskId.nullable(),
   limit: z.number().int().min(1).max(TASKS_LIMIT_MAX),
 });

@@ -41,7 +41,7 @@ const OUTPUT_HOOK = 3;
 const DROP = 0;
 const ACCEPT = 1;
 
-/** First queue number to try. 7411 is skipped because earlier releases of the tap always bind it. */
+/** First queue number to try. */
 const FIRST_QUEUE = 7_412;
 const QUEUES = 64;
 /** Bytes of each packet copied to the tap: the headers, or a jumbo frame. The rest stays in the kernel. */

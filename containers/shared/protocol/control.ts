@@ -1,6 +1,5 @@
 /** Request and response bodies of the master's and headnode's control endpoints, which require the cluster secret. */
 import { z } from 'zod';
-import { tenantName } from './tasks.ts';
 
 const node = z.string().min(1).max(100);
 
@@ -45,9 +44,6 @@ export type DetectorChange = z.infer<typeof detectorBody>;
 export const linesBody = z.strictObject({ quitStops: z.boolean().exactOptional() });
 export type LineChange = z.infer<typeof linesBody>;
 export type LineSettings = { quitStops: boolean };
-
-/** Body of POST /control/tenants, which is accepted but has no effect. */
-export const tenantBody = z.strictObject({ tenant: tenantName, weight: z.number().int().min(1).max(100) });
 
 /** POST /control/verify: checks all replicas of a shard, or of the shard that holds `key`. */
 export const verifyBody = z.union([

@@ -6,8 +6,8 @@
 import { KUBERNETES_ERRORS } from './kubernetes-errors.ts';
 import { PANEL_ERRORS } from './panel-errors.ts';
 
-/** Definition of an error code. `former` is the code that earlier releases used; responses include both. */
-type ErrorEntry = { status: number; definite?: boolean; former?: string; what: string; todo: string };
+/** Definition of an error code. */
+type ErrorEntry = { status: number; definite?: boolean; what: string; todo: string };
 
 const TABLE = {
   // Requests
@@ -20,7 +20,7 @@ const TABLE = {
   },
   'bad-key': { status: 400, what: 'The record key is not valid: {reason}.', todo: 'Use 1 to 512 bytes of UTF-8.' },
   'not-found': { status: 404, what: '{what} does not exist.', todo: 'Check its name.' },
-  'unknown-path': { status: 404, former: 'not-found', what: '{path} does not exist.', todo: 'Use {instead}.' },
+  'unknown-path': { status: 404, what: '{path} does not exist.', todo: 'Use {instead}.' },
   'method-not-allowed': { status: 405, what: '{method} is not allowed here.', todo: 'Use {allow}.' },
   conflict: { status: 409, what: '{reason}.', todo: 'Use another id or name, or resolve the conflict.' },
   'unsupported-encoding': {
@@ -49,13 +49,11 @@ const TABLE = {
   },
   'external-unhealthy': {
     status: 503,
-    former: 'guest-unhealthy',
     what: 'GET {url}/health did not answer 200: {reason}.',
     todo: 'Start the worker first, on an address that the cluster can reach. GET /health must return 200.',
   },
   'external-refused': {
     status: 500,
-    former: 'guest-refused',
     what: 'POST {url}/register-slave-api/{slave_id} did not answer 200: {reason}.',
     todo: 'The worker must accept its id at POST /register-slave-api/<id> and return 200.',
   },

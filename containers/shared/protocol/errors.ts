@@ -8,8 +8,6 @@ export type ErrorDetails = Record<string, string | number | boolean>;
 export type ErrorBody = {
   error: string;
   code: ErrorCode;
-  /** The code that earlier releases used, if different. */
-  former_code?: string;
   definite: boolean;
   todo: string;
   details?: ErrorDetails;
@@ -37,9 +35,7 @@ export class OrreryError extends Error {
 
   toBody(): ErrorBody {
     const { message: error, code, definite, details } = this;
-    const { todo, former } = ERRORS[code];
-    const codes = former === undefined ? { code } : { code, former_code: former };
-    return { error, ...codes, definite, todo: fill(todo, details), details };
+    return { error, code, definite, todo: fill(ERRORS[code].todo, details), details };
   }
 }
 

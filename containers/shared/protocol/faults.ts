@@ -98,17 +98,8 @@ export const faultResponse = z.object({
 });
 export type FaultResponse = z.infer<typeof faultResponse>;
 
-/** Rewrites the alias `{ kind: 'drop', probability }` to `{ kind: 'loss', share }` anywhere in a command. */
-function normalizeDropAlias(command: unknown): unknown {
-  return JSON.parse(JSON.stringify(command ?? null), (_, value: unknown) => {
-    if (typeof value !== 'object' || value === null || !('kind' in value) || value.kind !== 'drop') return value;
-    const { probability: share, ...rest } = value as { probability?: unknown };
-    return { ...rest, kind: 'loss', share };
-  });
-}
-
 /**
  * Body of POST /control/faults. `node` is the node that should execute the command. It may be the master or headnode
  * itself, or one of the nodes that it monitors.
  */
-export const faultsBody = z.strictObject({ node, order: z.preprocess(normalizeDropAlias, faultCommand) });
+export const faultsBody = z.strictObject({ node, order: faultCommand });

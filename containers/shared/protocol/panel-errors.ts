@@ -5,7 +5,6 @@ export const PANEL_ERRORS = {
   'unknown-node': { status: 404, what: 'There is no node {node}.', todo: 'orrery ps lists the nodes.' },
   'external-node': {
     status: 409,
-    former: 'guest-node',
     what: '{node} is an external program: Orrery did not start it and cannot stop it.',
     todo: 'Stop it where it was started.',
   },
@@ -126,7 +125,6 @@ export const PANEL_ERRORS = {
   },
   'run-in-progress': {
     status: 409,
-    former: 'conflict',
     what: '{what} is already running.',
     todo: 'Wait for it to finish, or stop it.',
   },

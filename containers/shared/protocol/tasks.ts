@@ -171,15 +171,11 @@ export const waitQuery = z.string().regex(/^\d{1,6}(ms|s)$/, 'must be like 5s or
 export const TASK_STATUSES = ['pending', 'assigned', 'done', 'failed'] as const;
 export type TaskStatus = (typeof TASK_STATUSES)[number];
 
-/** Dead letters are failed tasks, so `status=dead` is an alias of `status=failed`. */
-export const STATUS_FILTERS = [...TASK_STATUSES, 'dead'] as const;
-
 export type SubmitTaskResponse = { message: string; taskId: string };
 
-/** `GET /tenants`: task counts by tenant. `weight` is always 1, since tenants do not affect scheduling. */
+/** `GET /tenants`: task counts by tenant. */
 export type TenantView = {
   tenant: string;
-  weight: 1;
   waiting: number;
   in_flight: number;
   done: number;

@@ -90,7 +90,7 @@ describe('a master that a worker joins later', () => {
       failed: 1,
     });
 
-    expect(await cluster.request('/tasks?status=dead&batch=salad&search=1/0')).toMatchObject({
+    expect(await cluster.request('/tasks?status=failed&batch=salad&search=1/0')).toMatchObject({
       json: [{ id: 'salad.2', error: 'division by zero', batch: 'salad' }],
     });
     expect(await cluster.request('/tasks?batch=salad&limit=1&after=salad.2')).toMatchObject({

@@ -3,7 +3,6 @@
  * expects an effect.
  */
 import type { HttpResponse, Route } from '../../kit/http/http-types.ts';
-import { tenantBody } from '../../../shared/protocol/control.ts';
 import { DEFAULT_TENANT, type TenantView } from '../../../shared/protocol/tasks.ts';
 import type { MasterService } from '../service/master-service.ts';
 import type { RowView } from '../decisions/core-types.ts';
@@ -31,17 +30,6 @@ export function tenantRoutes(service: MasterService): Route[] {
       summary: 'The known tasks, counted by their label `tenant`',
       handle: async () => ({ status: 200, json: await service.read((rows) => tenantViews(rows.values())) }),
     },
-    {
-      method: 'POST',
-      path: '/control/tenants',
-      summary: 'Accepted without effect: tenants have no shares of the workers',
-      control: true,
-      body: tenantBody,
-      async handle(request) {
-        await request.readJson(tenantBody);
-        return noteNoEffect({ status: 204 }, ['weight']);
-      },
-    },
   ];
 }
 
@@ -52,7 +40,7 @@ function tenantViews(rows: Iterable<RowView>): TenantView[] {
   for (const row of rows) {
     if (isDemo(row)) continue;
     const { tenant = DEFAULT_TENANT, state } = row;
-    const view = views.get(tenant) ?? { tenant, weight: 1, waiting: 0, in_flight: 0, done: 0, failed: 0 };
+    const view = views.get(tenant) ?? { tenant, waiting: 0, in_flight: 0, done: 0, failed: 0 };
     view[COUNTER_BY_STATE[state]] += 1;
     views.set(tenant, view);
   }

@@ -5,7 +5,7 @@ import type { HttpResponse, HttpRequest, Route } from '../../kit/http/http-types
 import { OrreryError } from '../../../shared/protocol/errors.ts';
 import {
   redriveBody,
-  STATUS_FILTERS,
+  TASK_STATUSES,
   taskFilter,
   TASKS_LIMIT_DEFAULT,
   TASKS_LIMIT_MAX,
@@ -24,7 +24,7 @@ import { matcherOf } from '../queue/task-search.ts';
 const listQuery = z.object({
   ...taskFilter.shape,
   limit: z.coerce.number().int().min(1).max(TASKS_LIMIT_MAX).default(TASKS_LIMIT_DEFAULT),
-  status: z.enum(STATUS_FILTERS).optional(),
+  status: z.enum(TASK_STATUSES).optional(),
   /** Last id of the previous page. */
   after: z.string().min(1).max(200).optional(),
 });
@@ -83,8 +83,6 @@ export function pageOf(
   { limit, status, after, ...filter }: ListQuery,
 ): TaskView[] | null {
   const matches = matcherOf(filter);
-  // `dead` (as in dead letter) is an alias of `failed`.
-  const statusFilter = status === 'dead' ? 'failed' : status;
   const all = [...rows.values()];
   let at = after === undefined ? all.length : all.findLastIndex(({ id }) => id === after);
   if (at < 0) return null;
@@ -92,7 +90,7 @@ export function pageOf(
   let bytes = 0;
   while (--at >= 0 && page.length < limit && bytes < PAGE_BYTES_MAX) {
     const row = all[at];
-    if (row === undefined || (statusFilter !== undefined && statusOf(row) !== statusFilter) || !matches(row)) continue;
+    if (row === undefined || (status !== undefined && statusOf(row) !== status) || !matches(row)) continue;
     page.push(viewOf(row));
     bytes += bytesOfRow(row);
   }

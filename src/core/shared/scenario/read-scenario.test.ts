@@ -33,6 +33,7 @@ test('a fault step yields the same spec as `orrery fault`', () => {
       lossShare: 0.05,
       duplicationShare: 0,
       hangShare: 0,
+      cutShare: 0,
       refusalShare: 0,
       forMs: 10_000,
     },

@@ -29,7 +29,6 @@ test('external programs are listed as external, and not counted as nodes', () =>
   expect(reportCluster(snapshot)).toMatchObject({
     nodes: [{ id: 'worker-1', role: 'worker', state: 'wanted' }],
     externals: [{ id: 'pull-ana', role: 'worker', state: 'ready', external: 'pulling' }],
-    guests: [{ id: 'pull-ana', role: 'worker', state: 'ready', guest: 'pulling' }],
   });
   expect(describeCluster(snapshot)).toContain('0 of 1 nodes ready');
   expect(tabulateNodes(snapshot).split('\n').at(-1)).toBe('pull-ana  worker  ready   external program, via pulling');

@@ -32,11 +32,6 @@ export type ClusterReport = {
   lostHosts?: Record<string, string>;
   /** External course programs, if any. */
   externals?: NodeReport[];
-  /**
-   * The same list as `externals` under its old name, for existing scripts. Each entry's `external` field is called
-   * `guest` here.
-   */
-  guests?: (Omit<NodeReport, 'external'> & { guest: NodeSnapshot['external'] })[];
   /** Set if a Compose project is open instead of a cluster. */
   project?: ProjectInfo;
   /** The project's replicated stores with the roles of their members, if it has any. */
@@ -60,10 +55,7 @@ export function reportCluster(snapshot: ClusterSnapshot): ClusterReport {
       stores: snapshot.replicatedStores.map(({ electionOrder: _internal, ...store }) => store),
     }),
     ...(Object.keys(lostHosts).length > 0 && { lostHosts }),
-    ...(externals.length > 0 && {
-      externals,
-      guests: externals.map(({ external: guest, ...node }) => ({ ...node, guest })),
-    }),
+    ...(externals.length > 0 && { externals }),
   };
 }
 

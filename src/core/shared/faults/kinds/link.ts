@@ -181,9 +181,7 @@ export const link: FaultKind<LinkSpec> = {
     },
     // Scenario step to spec.
     ({ from, to, delay = 0, jitter = 0, ...step }) => {
-      // `cutShare` appears only if it is used, so that earlier releases can read all other stored faults.
-      const kinds = SHARE_KINDS.filter((kind) => kind !== 'cut' || step.cut !== undefined);
-      const ratios = kinds.map((kind) => [`${kind}Share`, step[kind] ?? 0]);
+      const ratios = SHARE_KINDS.map((kind) => [`${kind}Share`, step[kind] ?? 0]);
       const values = { delayMs: delay, jitterMs: jitter, ...(Object.fromEntries(ratios) as LinkValues) };
       const bothWays = !step['one-way'];
       const direction = step['delay-on'];
