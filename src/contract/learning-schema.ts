@@ -43,21 +43,19 @@ export const learningMethods = {
   /**
    * Captures whole requests on the project's published ports, until this stream closes or the capture is used. Yields once,
    * when the capture has begun. Throws `no-project`, `project-unwell`, `run-in-progress`.
+   * A copy has the original's ports meanwhile. With `hasCommand`, the stream fails with `sandbox-refused` if any program
+   * but the copy's script uses them.
    */
-  'learning.capture': stream<LearningState>()(nothing),
+  'learning.capture': stream<LearningState>()(z.strictObject({ hasCommand: z.boolean() }).optional()),
   /** Ends the capture. */
   'learning.end': call<LearningState>()(nothing),
   /** Ends the capture, tries the reads, and chooses those that reach the most. `preferred` are a baseline's requests. */
   'learning.propose': call<LearningState>()(
     z.strictObject({ preferred: z.array(z.string()).max(500).default([]), rate: resilienceStart.shape.rate }),
   ),
-  /** The labels of the writes that each pattern of `--write` names. Only the panel knows their unmasked paths. */
-  'learning.match': call<{ labels: string[][]; state: LearningState }>()(
-    z.strictObject({ patterns: z.array(z.string().max(8_000)).max(500) }),
-  ),
   /**
    * To choose a write is to consent to it, and to the writes in `steps`: copies are sent at once, to find a field for the
-   * mark. Throws `bad-usage`.
+   * mark. Throws `bad-usage`, as for a write unless a copy is open.
    */
   'learning.choose': call<LearningState>()(
     z.strictObject({

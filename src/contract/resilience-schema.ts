@@ -15,9 +15,14 @@ import { outsidePolicy } from './outside-schema.ts';
 export const resilienceStart = z.strictObject({
   /** The faults under continuous traffic. Empty only in a sandbox. */
   faults: z.array(z.enum(FAULT_NAMES)),
-  /** First tries these faults on each write since `sandbox.prepare`. Patterns in `writes` narrow the choice. */
+  /** First tries these faults on each write since `sandbox.prepare`. Patterns in `writes` narrow the choice. Without a copy, a run sends no write. */
   sandbox: z
-    .strictObject({ faults: z.array(z.enum(WRITE_FAULTS)), writes: z.array(z.string().max(8_000)).max(500) })
+    .strictObject({
+      faults: z.array(z.enum(WRITE_FAULTS)),
+      writes: z.array(z.string().max(8_000)).max(500),
+      /** A baseline's requests, which are the first choice among the learned reads. */
+      preferred: z.array(z.string()).max(500).optional(),
+    })
     .optional(),
   /** The connections to test, such as `api → store`. An empty list selects all. */
   only: z.array(z.string().min(1).max(500)).max(500).default([]),

@@ -3,6 +3,7 @@ import fs from 'node:fs';
 import { COPIER_FOLDERS, SINGLE_FILE, type CopierJob, type CopierResults } from '../../shared/protocol/copier.ts';
 import { readSockets } from '../tap/proc-net.ts';
 import { ownPorts, socketTable } from '../tap/socket-table.ts';
+import { saveKeys } from './save-keys.ts';
 import { copyTree, measureTree, syncTree } from './trees.ts';
 
 function mountedTrees(): { from: Buffer; to: Buffer; stats: fs.Stats }[] {
@@ -22,11 +23,13 @@ function sockets(): CopierResults['sockets'] {
       transport === 'tcp' && !loopbackOnly.includes(port) ? port : [],
     ),
     called: connections.flatMap(({ direction, peer, port }) => (direction === 'out' ? { peer, port } : [])),
+    clients: connections.flatMap(({ direction, peer, port }) => (direction === 'in' ? { peer, port } : [])),
   };
 }
 
-function run(job: CopierJob): CopierResults[keyof CopierResults] {
+async function run(job: CopierJob): Promise<CopierResults[keyof CopierResults]> {
   if (job.kind === 'sockets') return sockets();
+  if (job.kind === 'save-keys') return { isSaved: await saveKeys(sockets().listening, job.passwords) };
   const trees = mountedTrees();
   if (job.kind === 'measure') {
     const { bavail, bsize } = fs.statfsSync(COPIER_FOLDERS.to);
@@ -48,7 +51,7 @@ function run(job: CopierJob): CopierResults[keyof CopierResults] {
 }
 
 try {
-  process.stdout.write(`${JSON.stringify(run(JSON.parse(process.argv[2] ?? '') as CopierJob))}\n`);
+  process.stdout.write(`${JSON.stringify(await run(JSON.parse(process.argv[2] ?? '') as CopierJob))}\n`);
 } catch (error) {
   process.stderr.write(`${error instanceof Error ? error.message : error}\n`);
   process.exitCode = 1;

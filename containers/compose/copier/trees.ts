@@ -21,6 +21,8 @@ const namesIn = (folder: Buffer): Buffer[] => fs.readdirSync(folder, { encoding:
 const join = (folder: Buffer, name: Buffer): Buffer => Buffer.concat([folder, SLASH, name]);
 const isSparse = ({ blocks, size }: BigIntStats): boolean => size - blocks * 512n >= CHUNK_BYTES;
 const inodeOf = ({ dev, ino }: BigIntStats): string => `${dev}/${ino}`;
+/** It names a process of the original, and would make the copy's server believe that it is running already. */
+const isPidFile = (file: Buffer, stats: BigIntStats): boolean => stats.isFile() && file.toString().endsWith('.pid');
 
 /** The disk space that a copy takes. The tree may change meanwhile. */
 export function measureTree(file: Buffer, seen = new Set<string>()): number {
@@ -39,7 +41,7 @@ export function measureTree(file: Buffer, seen = new Set<string>()): number {
 
 export function copyTree(from: Buffer, to: Buffer, options: CopyOptions): void {
   const stats = statOf(from);
-  if (stats === undefined) return;
+  if (stats === undefined || isPidFile(from, stats)) return;
   if (stats.isDirectory()) {
     if (statOf(to) === undefined) fs.mkdirSync(to);
     for (const name of namesIn(from)) copyTree(join(from, name), join(to, name), options);

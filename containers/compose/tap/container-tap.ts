@@ -8,6 +8,7 @@ import {
   type TapRuleCounts,
 } from '../../shared/protocol/tap.ts';
 import { CAPTURE_LAG_US, CaptureCorrections } from './capture-corrections.ts';
+import { addDefaultRoute } from './default-route.ts';
 import { Learner } from './learner.ts';
 import { PacketFaultInjector } from './packet-fault-injector.ts';
 import { PacketReader } from './packet-reader.ts';
@@ -61,6 +62,7 @@ class ContainerTap {
       this.#injector.setGate(command.scope, command.salt, (event, mayWait) =>
         (mayWait ? sendSoon : send)({ type: 'gated', event }),
       );
+    else if (command.type === 'route') addDefaultRoute(command.nextHops);
     else if (command.type === 'hold-read') this.#injector.holdRead(command.name);
     else if (command.type === 'verdict') this.#injector.decideCall(command.id, command.verdict);
     else if (command.type === 'requests') {

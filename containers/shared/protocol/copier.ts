@@ -15,12 +15,16 @@ export type CopierJob =
   /** Applies what changed in the sources since the `last` job, and keeps all else. */
   | { kind: 'sync'; shared: number[]; last: CopyTimes }
   /** Reads the TCP sockets of the network namespace that the copier has joined. */
-  | { kind: 'sockets' };
+  | { kind: 'sockets' }
+  /** Has the Redis in that namespace write its snapshot, if it keeps one. */
+  | { kind: 'save-keys'; passwords: string[] };
 
 export type CopierResults = {
   measure: { sources: { bytes: number; kind: 'folder' | 'file' | 'special' }[]; freeBytes: number };
   copy: { times: CopyTimes };
   /** `changed` has the paths within each source, each with a leading slash; empty for the source itself. */
   sync: { times: CopyTimes; changed: string[][] };
-  sockets: { listening: number[]; called: { peer: string; port: number }[] };
+  /** `port` is the server's. */
+  sockets: { listening: number[] } & Record<'called' | 'clients', { peer: string; port: number }[]>;
+  'save-keys': { isSaved: boolean };
 };

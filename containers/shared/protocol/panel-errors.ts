@@ -60,17 +60,22 @@ export const PANEL_ERRORS = {
   'sandbox-refused': {
     status: 409,
     what: '{project} cannot be tested on a copy: {reason}.',
-    todo: 'Change that, or stop the service if the test does not need it. Your data was not changed.',
+    todo: 'Change that, or stop the service if the test does not need it. --in-place tests outages on the project itself.',
+  },
+  'stop-not-accepted': {
+    status: 409,
+    what: 'This runtime has to stop {project} to copy it. {losses}.',
+    todo: 'Stop the project yourself, or accept that with --yes.',
   },
   'sandbox-failed': {
     status: 500,
     what: 'The copy could not be made: {reason}.',
-    todo: 'Fix the cause and try again. Your data was not changed.',
+    todo: 'Fix the cause and try again.',
   },
   'original-not-started': {
     status: 500,
-    what: 'The copy has ended, but {project} did not start again: {reason}.',
-    todo: 'Fix the cause, then run docker compose start. Your data was not changed.',
+    what: '{project} is not as it was before the test: {reason}.',
+    todo: 'Check its data, then run docker compose up -d. If the smoke test did this, let it call docker through PATH.',
   },
   'project-not-found': {
     status: 404,

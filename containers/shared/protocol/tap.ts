@@ -348,6 +348,8 @@ export type TapCommand =
   /** Checks whether the kernel supports fault injection; the command fails if it does not. */
   | { command: number; type: 'probe' }
   | { command: number; type: 'count-rules' }
+  /** Gives a container in internal networks a default route, through one of these addresses. */
+  | { command: number; type: 'route'; nextHops: readonly string[] }
   /** Fails unless the container accepts TCP connections from others at this moment. */
   | { command: number; type: 'check-listening' }
   /** Turns logging of individual requests on or off. Taps with the same `salt` give equal writes the same hash. */

@@ -34,16 +34,26 @@ export function lookupIn(
   end: number,
 ): { host: string; isFound: boolean; addresses: number[][] } | null {
   if (end - start <= HEADER_BYTES || !isResponse(bytes, start)) return null;
+  const question = questionIn(bytes, start, end);
+  if (question === null || !ADDRESS_TYPES.includes(question.type)) return null;
+  const addresses = addressesIn(bytes, question.end, end, u16(bytes, start + ANSWER_COUNT_AT));
+  return { host: question.host, isFound: !isFailure(bytes, start), addresses };
+}
+
+/** The first question of a query or response, with the position at which it ends. */
+export function questionIn(
+  bytes: Uint8Array,
+  start: number,
+  end: number,
+): { host: string; type: number; end: number } | null {
   const labels: string[] = [];
   let at = start + HEADER_BYTES;
   for (let length = bytes[at] ?? 0; length > 0 && at + length < end; length = bytes[at] ?? 0) {
     labels.push(textAt(bytes, at + 1, at + 1 + length));
     at += length + 1;
   }
-  if (!ADDRESS_TYPES.includes(bytes[at + 2] ?? 0) || labels.length === 0) return null;
   // The question ends with an empty label, its type and its class.
-  const addresses = addressesIn(bytes, at + 5, end, u16(bytes, start + ANSWER_COUNT_AT));
-  return { host: labels.join('.').toLowerCase(), isFound: !isFailure(bytes, start), addresses };
+  return labels.length === 0 ? null : { host: labels.join('.').toLowerCase(), type: u16(bytes, at + 1), end: at + 5 };
 }
 
 /** A record is a name, which may end in a pointer, then type (2 bytes), class (2), TTL (4), length (2) and data. */

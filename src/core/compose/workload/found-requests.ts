@@ -4,8 +4,15 @@ import type { Connection } from '../../shared/services/traffic.ts';
 import type { NodeSnapshot } from '../../shared/state/cluster-snapshot.ts';
 import { parseHar } from './har-requests.ts';
 
-/** A published port. `port` is the container's, and `hostPort` this machine's. `address` is as in `ServicePort`. */
-export type WebPort = { node: string; service: string; port: number; hostPort: number; address?: string | undefined };
+/** A published port. `port` is the container's, and `hostPort` this machine's. `address` and `original` are as in `ServicePort`. */
+export type WebPort = {
+  node: string;
+  service: string;
+  port: number;
+  hostPort: number;
+  address?: string | undefined;
+  original?: number | undefined;
+};
 /** A line for `--request`, and the text of its link. Both are page content, so they are never stored. */
 export type OfferedLink = { request: string; text: string };
 type ProjectNode = Pick<NodeSnapshot, 'node' | 'service'>;
@@ -44,10 +51,10 @@ export function webPortsOf(nodes: readonly ProjectNode[], connections: readonly 
     const speaksOther = (port: number): boolean =>
       connections.some((flow) => flow.to === node && flow.port === port && !['http', 'tcp'].includes(flow.protocol));
     const names = [name, service.image.replace(/@.*/, '').replace(/:[^/]*$/, '')];
-    return service.ports.flatMap(({ container: port, host: hostPort, protocol, address }) =>
+    return service.ports.flatMap(({ container: port, host: hostPort, protocol, address, original }) =>
       protocol !== 'tcp' || isOtherPort(port, names) || speaksOther(port) || mayBeStore(port, names)
         ? []
-        : { node, service: name, port, hostPort, address },
+        : { node, service: name, port, hostPort, address, original },
     );
   });
 }

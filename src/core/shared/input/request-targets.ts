@@ -15,6 +15,10 @@ export type RequestTarget = { service: string | null; port: number };
 const nameOf = ({ node, service }: ProjectNode): string => service?.service || node;
 const tcpPorts = ({ service }: ProjectNode) => (service?.ports ?? []).filter(({ protocol }) => protocol === 'tcp');
 
+/** Whether users know a port by this host port. In a sandbox, the original's means the copy's. */
+export const isPublishedAt = ({ host, original }: ServicePort, port: number): boolean =>
+  port === host || port === original;
+
 /** Whether the address names this machine rather than a service. */
 export const isLocalAddress = (host: string): boolean => host === '' || host === '::1' || isOwnHost(host);
 
@@ -34,7 +38,7 @@ export function findTarget(
   // Several services can publish the same port number, each on another address.
   const isAtHost = ({ address = '127.0.0.1' }: ServicePort): boolean => [address, urlHostOf(address)].includes(host);
   if (isLocalAddress(host) || published.some(isAtHost)) {
-    const samePort = published.filter((mapping) => mapping.host === port);
+    const samePort = published.filter((mapping) => isPublishedAt(mapping, port));
     const match = samePort.find(isAtHost) ?? samePort.find(({ address }) => address === undefined) ?? samePort[0];
     if (match !== undefined) return { service: match.node.node, port: match.container };
     // The project does not publish this port. Allow it if the user typed the address, because it may be a local
@@ -51,7 +55,8 @@ export function findTarget(
   const servicePorts = published.filter(({ node }) => isNamed(node));
   // Look for the container port first. Also accept the published host port, which users know from their browser.
   const match =
-    servicePorts.find((mapping) => mapping.container === port) ?? servicePorts.find((mapping) => mapping.host === port);
+    servicePorts.find((mapping) => mapping.container === port) ??
+    servicePorts.find((mapping) => isPublishedAt(mapping, port));
   if (match !== undefined) return { service: match.node.node, port: match.container };
   return {
     problem: `${typedPort === null ? `the port of ${host} is missing` : `${host} publishes no port ${port}`}; ${hint}`,
@@ -82,7 +87,7 @@ export function publishedHostOf(target: RequestTarget, nodes: readonly ProjectNo
   return address === undefined ? null : urlHostOf(address);
 }
 
-function mappingOf({ service, port }: RequestTarget, nodes: readonly ProjectNode[]): ServicePort | undefined {
+export function mappingOf({ service, port }: RequestTarget, nodes: readonly ProjectNode[]): ServicePort | undefined {
   const replicas = nodes.filter((node) => node.node === service || nameOf(node) === service);
   return replicas.flatMap(tcpPorts).find(({ container }) => container === port);
 }

@@ -17,6 +17,11 @@ export const COMPOSE_LABELS = {
   oneOff: 'com.docker.compose.oneoff',
 } as const;
 
+/** The restart policy of a container in a sandbox's copy, which Orrery applies in Docker's place. */
+export const RESTART_LABEL = 'dev.orrery.copy.restart';
+/** Such a container publishes nothing. This has the ports of its relay: a JSON list of `ServicePort` and `replica`. */
+export const PORTS_LABEL = 'dev.orrery.copy.ports';
+
 type ContainerState = 'created' | 'running' | 'paused' | 'exited';
 
 export type ProjectContainer = {

@@ -14,6 +14,9 @@ export type Launch = { env: Record<string, string>; command: string[]; entrypoin
 /** Two builds of the same source have the same `layers`, but different labels and ids. */
 export type ImageFacts = Launch & { id: string; layers: string };
 
+/** A container's place in a network. `settings` are what the engine needs to connect it again. */
+export type Endpoint = { network: string; address: string; settings: { Aliases: string[] } & Record<string, unknown> };
+
 export type OriginalContainer = Launch & {
   id: string;
   name: string;
@@ -31,12 +34,20 @@ export type OriginalContainer = Launch & {
   healthGraceMs: number;
   mounts: DataMount[];
   tmpfs: string[];
-  ports: { target: number; protocol: string; published: string; isRandom: boolean }[];
+  /** The ids of the commands that were started in it with `exec`, health checks among them. */
+  execs: string[];
+  /** `address` is the host's; empty if the port is published on all of them. */
+  ports: { target: number; protocol: string; published: string; address: string; isRandom: boolean }[];
   addresses: string[];
+  endpoints: Endpoint[];
+  startedAt: string;
   dependsOn: Dependency[];
   /** The ids of the containers whose namespaces it shares. */
   joins: string[];
 };
+
+/** `subnets` are in CIDR notation. */
+export type NetworkFacts = { name: string; subnets: string[] };
 
 /** `users`: the running containers that can write to it. */
 export type VolumeFacts = { name: string; isInMemory: boolean; users: { id: string; name: string }[] };

@@ -17,8 +17,16 @@ export type ProjectInfo = {
 export const scenarioProject = ({ name, folder, needsName }: ProjectInfo): string =>
   folder === null || needsName ? name : '.';
 
-/** A container port and the host port at which it is published. `address` is set if 127.0.0.1 does not reach it. */
-export type ServicePort = { container: number; protocol: 'tcp' | 'udp'; host: number; address?: string };
+/** A container port and the host port at which it is published. */
+export type ServicePort = {
+  container: number;
+  protocol: 'tcp' | 'udp';
+  host: number;
+  /** Set if 127.0.0.1 does not reach it. */
+  address?: string;
+  /** In a sandbox's copy, the host port of the original, by which users and the application know it. Never a target. */
+  original?: number;
+};
 
 export type ServiceInfo = {
   /** The Compose service name; empty for a container that Compose did not create. */

@@ -192,7 +192,10 @@ function testHandlers(
     () => resilience.isRunning && !sandbox.isChoosing,
     guard,
   );
+  const copy = new CopyService({ projects, guard, leases, home: host.dataFolder });
+  learning.copy = () => copy.access;
   const sandbox = new SandboxService({
+    copy: () => copy.access,
     session: () => projects.required().session,
     connect,
     learning,
@@ -204,7 +207,6 @@ function testHandlers(
     await Promise.all([resilience.close(), failover.close()]).finally(() => learning.forget());
     await sandbox.close();
   });
-  const copy = new CopyService({ projects, guard, leases, home: host.dataFolder });
   return {
     ...resilience.handlers,
     ...learning.handlers,

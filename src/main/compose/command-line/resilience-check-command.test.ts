@@ -52,16 +52,16 @@ test('repeats the options of the run, and keeps bodies and commands out of files
   const { terminal, file } = commandFor('shop', {
     request: ['POST web:8000/orders -d note={value}'],
     learnFrom: 'node smoke.mjs',
-    write: ['CreateOrder'],
     expect: ['Thank you'],
     rate: '30/min',
     arrivalTimeout: '10s',
+    inPlace: true,
     blockOutside: true,
   });
-  const rest = '--rate 30/min --arrival-timeout 10s --block-outside --update';
+  const rest = '--rate 30/min --arrival-timeout 10s --in-place --block-outside --update';
   expect([terminal, file]).toEqual([
-    `orrery resilience shop --request "POST web:8000/orders -d note={value}" --learn-from "node smoke.mjs" --write CreateOrder --expect "Thank you" ${rest}`,
-    `orrery resilience shop --request … --learn-from … --write CreateOrder --expect … ${rest}`,
+    `orrery resilience shop --request "POST web:8000/orders -d note={value}" --learn-from "node smoke.mjs" --expect "Thank you" ${rest}`,
+    `orrery resilience shop --request … --learn-from … --expect … ${rest}`,
   ]);
 });
 

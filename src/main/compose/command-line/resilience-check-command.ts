@@ -3,12 +3,12 @@ import { withoutCredentials, withoutHeaderSecret, GAP } from '#core/compose/resi
 import { isPrintable } from './resilience-requests.ts';
 
 type RunOptions = Partial<
-  Record<'request' | 'read' | 'header' | 'write' | 'expect' | 'ignoreDestination', readonly string[]> &
+  Record<'request' | 'read' | 'header' | 'expect' | 'ignoreDestination', readonly string[]> &
     Record<'learnFrom' | 'rate' | 'arrivalTimeout' | 'user' | 'password', string> &
-    Record<'sandbox' | 'learn' | 'allowOutside' | 'blockOutside', boolean>
+    Record<'inPlace' | 'learn' | 'allowOutside' | 'blockOutside', boolean>
 >;
 
-/** Both lack `--only` and `--faults`. `missing` says what the gaps in the terminal's form stand for. */
+/** Both lack `--write`, `--only` and `--faults`. `missing` says what the gaps in the terminal's form stand for. */
 export type CheckCommand = { terminal: string; missing: string[]; file: string };
 
 /** A program, a script, a subcommand or a flag. Any other word of a command may be a password. */
@@ -53,13 +53,6 @@ export function commandFor(project: string, options: RunOptions, platform = proc
   add('--learn-from', options.learnFrom, never, (command) =>
     isHarmlessCommand(command) ? command : hide('your --learn-from command'),
   );
-  add(
-    '--write',
-    // In a sandbox, a finding's own --write options narrow the run.
-    options.sandbox ? [] : options.write,
-    (pattern) => /^[A-Za-z_.:*/ -]+$/.test(pattern.replaceAll(/:\d+|\/v\d\b/g, '')),
-    request,
-  );
   add('--read', options.read, isPrintable, request);
   add('--expect', options.expect, never);
   add('--rate', options.rate);
@@ -69,7 +62,7 @@ export function commandFor(project: string, options: RunOptions, platform = proc
   add('--ignore-destination', options.ignoreDestination);
   add('--header', options.header, never, (line) => withoutHeaderSecret(line, hide));
   const flags = Object.entries({
-    '--sandbox': options.sandbox,
+    '--in-place': options.inPlace,
     '--learn': options.learn,
     '--allow-outside': options.allowOutside,
     '--block-outside': options.blockOutside,

@@ -1,43 +1,45 @@
-/** `--sandbox`: runs the `resilience` command on a disposable copy that takes the project's place. */
+/** Runs the `resilience` command on a disposable copy, as it does unless `--in-place` is given. */
 import type { Client, OpenProjectInput } from '#contract/contract.ts';
 import type { ResilienceStart } from '#contract/resilience-schema.ts';
 import { throwUsageError } from '#core/shared/input/parse-values.ts';
+import type { ResilienceMessage } from '#core/compose/resilience/message.ts';
 import { FAULT_NAMES, type AnyFault } from '#core/compose/resilience/recording/events.ts';
-import { sandboxFaults } from '#core/compose/resilience/planning/sandbox-faults.ts';
+import { isOutage, sandboxFaults } from '#core/compose/resilience/planning/sandbox-faults.ts';
 import { englishText } from '#core/compose/resilience/texts/texts.ts';
 import { EXIT, type ExitCode } from '../../shared/command-line/exit.ts';
 import { hostPanel, printProgress, withSeparateHome } from '../../shared/command-line/hosted-panel.ts';
 import { withPanelOr } from '../../shared/command-line/panel-client.ts';
 import type { CommandPorts } from '../../shared/command-line/ports.ts';
-import { scriptEnvironment } from '../sandbox/copy/script-environment.ts';
+import { WRITES_NEED_COPY } from '../resilience/in-place.ts';
 import { announceProject, hasOpen } from './choose-project.ts';
 import { learns, withLearned, type LearnOptions } from './resilience-learn.ts';
 
-export type SandboxOptions = LearnOptions & { sandbox?: true; faults?: AnyFault[]; request: string[]; only: string[] };
+export type SandboxOptions = LearnOptions & {
+  sandbox?: true;
+  allowOutside?: true;
+  yes?: true;
+  faults?: AnyFault[];
+  only: string[];
+  /** A baseline's requests. */
+  preferred?: string[];
+};
 
 /** Throws `bad-usage`. */
-export function checkSandboxOptions(options: SandboxOptions): void {
-  if (!options.sandbox && options.faults?.includes('pair')) throwUsageError('the fault pair needs --sandbox');
-  if (options.only.length > 0 && options.faults?.includes('pair'))
+export function checkSandboxOptions({ sandbox, inPlace, faults = [], only, write }: SandboxOptions): void {
+  if (sandbox && inPlace) throwUsageError('use either --sandbox or --in-place');
+  if (inPlace && (write.length > 0 || !faults.every(isOutage))) throwUsageError(WRITES_NEED_COPY);
+  if (only.length > 0 && faults.includes('pair'))
     throwUsageError('the fault pair belongs to writes, so narrow it with --write, not with --only');
-  if (options.sandbox && options.allowOutside)
-    throwUsageError('a sandbox blocks the outside, so --allow-outside cannot be used with --sandbox');
-  if (options.sandbox && !learns(options) && options.request.length === 0)
-    throwUsageError('--sandbox needs writes to test: add --learn-from with a smoke test, --learn, or --request');
 }
 
-export function faultsOf({
-  sandbox,
-  faults,
-  write,
-  only,
-}: SandboxOptions): Pick<ResilienceStart, 'faults' | 'sandbox'> {
-  if (!sandbox) return { faults: faults?.filter((fault) => fault !== 'pair') ?? [...FAULT_NAMES] };
+export function faultsOf(options: SandboxOptions): Pick<ResilienceStart, 'faults' | 'sandbox'> {
+  const { inPlace, faults, write: writes, only, preferred } = options;
+  if (inPlace) return { faults: (faults ?? FAULT_NAMES).filter(isOutage) };
   const { ofWrites, underTraffic } = sandboxFaults(faults, only);
-  return { faults: underTraffic, sandbox: { faults: ofWrites, writes: write } };
+  return { faults: underTraffic, sandbox: { faults: ofWrites, writes, preferred } };
 }
 
-/** Opens the copy, learns its writes, and runs `test`. The original is back when this resolves. */
+/** Opens the copy, learns its writes, and runs `test`. The copy is gone when this resolves. */
 export async function inSandbox(
   ports: CommandPorts,
   project: OpenProjectInput,
@@ -45,21 +47,26 @@ export async function inSandbox(
   test: (client: Client, signal: AbortSignal) => Promise<ExitCode>,
 ): Promise<ExitCode> {
   const { storeLogin } = options;
+  const print = (notes: readonly ResilienceMessage[]): void =>
+    notes.forEach((note) => ports.stderr(`${englishText(note)}.\n`));
   const onCopy = async (client: Client, signal: AbortSignal): Promise<ExitCode> => {
-    const request = { project, update: options.update === true };
+    const request = { project, update: options.update === true, allowsOutside: options.allowOutside === true };
     await announceProject(ports, client, project);
-    const { notes, refusals } = await client.call('copy.plan', request, { signal });
-    for (const note of refusals.length === 0 ? notes : []) ports.stderr(`${englishText(note)}.\n`);
-    const { script } = await printProgress(ports, client, signal, () => client.call('copy.open', request, { signal }));
+    const { notes, losses, refusals } = await client.call('copy.plan', request, { signal });
+    print(refusals.length === 0 ? notes : []);
+    const question = `${losses.map(englishText).join('. ')}.\nContinue?`;
+    const acceptsLoss =
+      options.yes ?? (refusals.length === 0 && losses.length > 0 && (await ports.confirm?.(question)));
+    const { script } = await printProgress(ports, client, signal, () =>
+      client.call('copy.open', { ...request, acceptsLoss }, { signal }),
+    );
     try {
       await client.call('sandbox.prepare', { storeLogin }, { signal });
-      const environment = scriptEnvironment(script, process.env);
-      const context = { ports, client, signal, options, storeLogin, environment };
+      const context = { ports, client, signal, options, script };
       return await (learns(options) ? withLearned(context, [], () => test(client, signal)) : test(client, signal));
     } finally {
       ports.stderr('deleting the copy\n');
-      await client.call('copy.close', undefined);
-      ports.stderr('The copy is deleted. Your data was not changed.\n');
+      print(await client.call('copy.close', undefined));
     }
   };
   const inRunningPanel = async (client: Client): Promise<ExitCode | null> => {

@@ -1,5 +1,5 @@
 /**
- * The `resilience` command: injects faults on every connection of a Compose project. It runs in the Orrery that has the
+ * The `resilience` command: injects faults into a copy of a Compose project, or into the project itself. It runs in the Orrery that has the
  * project open, or else in one of its own.
  */
 import { copyFileSync } from 'node:fs';
@@ -15,11 +15,13 @@ import { FAULT_NAMES, type AnyFault } from '#core/compose/resilience/recording/e
 import { RECORDING_BYTES_MAX } from '#core/compose/resilience/recording/recording-text.ts';
 import { replay } from '#core/compose/resilience/result/build-report.ts';
 import { readRecording } from '../resilience/recording-file.ts';
+import { checkInPlace } from '../resilience/in-place.ts';
 import { hasOpen } from './choose-project.ts';
 import { describeFailure, EXIT, type ExitCode } from '../../shared/command-line/exit.ts';
 import { collectValues, describeChanges, parseProjectArgument, withProject } from './open.ts';
 import { withPanelOr } from '../../shared/command-line/panel-client.ts';
 import type { CommandPorts, RunAction } from '../../shared/command-line/ports.ts';
+import { describeInPlace } from './resilience-in-place.ts';
 import { checkLearnOptions, learns, withLearned } from './resilience-learn.ts';
 import { printNothingToTest } from './resilience-offer.ts';
 import { outsidePolicyOf, withOutsidePolicy, type OutsideOptions } from './resilience-outside.ts';
@@ -33,6 +35,7 @@ import { checkOutput, readAtMost, withFile } from '../../shared/command-line/use
 type ResilienceArguments = OutputOptions &
   OutsideOptions &
   SandboxOptions & {
+    request: string[];
     header: string[];
     read: string[];
     ignoreDestination: string[];
@@ -47,24 +50,27 @@ type ResilienceArguments = OutputOptions &
   };
 
 const HELP = `
-Faults: ${FAULT_NAMES.map((name) => `${name} (${FAULTS[name].summary})`).join('; ')}; pair (two different writes at once, only with --sandbox).
---sandbox stops the project, tests every learned write on a disposable copy, and starts the project again. Its data is not changed.
+Faults: ${FAULT_NAMES.map((name) => `${name} (${FAULTS[name].summary})`).join('; ')}; pair (two different writes at once).
+The test runs on a disposable copy that cannot call the outside. The project is paused while it is copied, and while requests are learned.
+--in-place breaks and restarts the project itself. It sends no write, and judges no data.
 Without --request, only / and health paths are requested; the links of / are listed, and never followed.
 Requests can end with curl's options, as in "POST web:8000/orders -b session=1 --json @order.json". --request @file reads them
 from a file. Their headers, bodies and query values are never stored; the terminal's Check command repeats them without credentials.
 --learn and --learn-from capture headers and bodies on the published ports, and keep them in memory only.
-Writes are audited in the project's stores. Put {value} into a text field of a write, so that each can be found again.
-Each trial starts once the project has recovered from the previous one. A project that was running is restored.
+During outages, writes are audited in the copy's stores. Put {value} into a text field of a write, so that each can be found again.
+Each trial starts once the project has recovered from the previous one.
 Exit codes: 0 done; 1 worse than the baseline, the run failed, or the project could not be restored; 2 bad usage;
 3 inconclusive: nothing could be evaluated, a baseline entry could not be compared, or the run was stopped.`;
 
 export function addResilienceCommand(program: Command, act: RunAction): void {
   program
     .command('resilience')
-    .description('try every fault on every connection of a Compose project, and report its weak spots')
+    .description('try every fault on a copy of a Compose project, and report its weak spots')
     .argument('[project]', 'project folder, Compose file, or the name of a running project')
     .option('--faults <names>', 'faults to inject, separated by commas (default: all)', parseFaults)
-    .option('--sandbox', 'test every write on a disposable copy of the project, from the same state each time')
+    .option('--sandbox', 'test a disposable copy of the project (the default)')
+    .option('--in-place', 'test outages on the project itself, with reads only')
+    .option('--yes', 'stop the project even if that loses what it has in memory, where the runtime cannot pause it')
     .option(
       '--only <connection>',
       'only this connection ("api -> store") or service (api); repeatable',
@@ -79,12 +85,7 @@ export function addResilienceCommand(program: Command, act: RunAction): void {
     )
     .option('--learn', 'learn the requests while you use the application, until Enter')
     .option('--learn-from <command>', 'learn the requests while this command runs, such as a smoke test')
-    .option(
-      '--write <pattern>',
-      'also repeat a learned write: "POST /orders/*/items"; with --sandbox, only this one; repeatable',
-      collectValues,
-      [],
-    )
+    .option('--write <pattern>', 'test only this write: "POST /orders/*/items"; repeatable', collectValues, [])
     .option(
       '--expect <text>',
       'a write has succeeded only if its response contains this; repeatable',
@@ -111,9 +112,9 @@ export function addResilienceCommand(program: Command, act: RunAction): void {
       "the user with which the audit reads a store, if the project's environment does not show one",
     )
     .option('--password <password>', "that user's password; ORRERY_STORE_PASSWORD keeps it out of the shell history")
-    .option('--allow-outside', 'repeat writes that call hosts outside the project, without asking')
-    .option('--block-outside', 'refuse connections that leave the project during the run')
-    .option('--update', 'first rebuild or restart the changed services of a running project')
+    .option('--allow-outside', 'let the project call hosts outside it, such as real mail or payment providers')
+    .option('--block-outside', 'refuse connections that leave the project; a copy does that by default')
+    .option('--update', 'test the current files of a running project, not the code that it runs')
     .option('--baseline <file>', 'compare with this file, which is written if it does not exist')
     .option('--save <file>', 'keep the recording of the run in this file')
     .option('--replay <file>', 'judge a recording again, without a project or Docker')
@@ -160,6 +161,7 @@ async function runOrReplay(
     options.blockOutside ||
     options.save ||
     options.sandbox ||
+    options.inPlace ||
     options.update
   )
     throwUsageError(REPLAYS_ALL);
@@ -167,8 +169,8 @@ async function runOrReplay(
   const report = replay(readRecording(bytes, file));
   if ([...report.faults, ...(report.sandbox?.faults ?? [])].some((fault) => options.faults?.includes(fault) === false))
     throwUsageError(REPLAYS_ALL);
-  // Without the flag, a finding's command would repeat its writes on the user's own data. A recording lacks the smoke test's command.
-  return printerFor({ ...options, ...(report.sandbox && { sandbox: true, learnFrom: GAP }) })(report);
+  // A recording lacks the smoke test's command.
+  return printerFor({ ...options, ...(report.writes?.length && { learnFrom: GAP }) })(report);
 }
 
 function parseArrivalTimeout(text: string | undefined): number | undefined {
@@ -190,11 +192,12 @@ function parseFaults(text: string): AnyFault[] {
 function settingsOf(ports: CommandPorts, options: ResilienceArguments) {
   const { requests, notes } = readRequestOptions(options.request, options.header);
   for (const note of notes) ports.stderr(`${note}\n`);
+  const policy = outsidePolicyOf(ports, options);
   return {
     ...faultsOf(options),
     only: options.only,
     requests,
-    reads: readAuditOptions(options.read, options.header, requests, options.write.length > 0),
+    reads: readAuditOptions(options.read, options.header, requests, learns(options)),
     storeLogin: {
       user: options.user || process.env['ORRERY_STORE_USER'],
       password: options.password || process.env['ORRERY_STORE_PASSWORD'],
@@ -203,7 +206,7 @@ function settingsOf(ports: CommandPorts, options: ResilienceArguments) {
     expected: options.expect,
     rate: options.rate,
     arrivalMs: parseArrivalTimeout(options.arrivalTimeout),
-    outside: outsidePolicyOf(ports, options),
+    outside: options.inPlace ? policy : policy === 'allow' ? policy : 'block',
   } satisfies ResilienceStart;
 }
 
@@ -219,10 +222,11 @@ async function resilience(
   checkOutput(save);
   const settings = settingsOf(ports, options);
   const { requests, storeLogin, outside } = settings;
+  if (options.inPlace) checkInPlace(settings);
   let hasReport = false;
   const test = async (client: Client, signal: AbortSignal, isOwn: boolean): Promise<ExitCode> => {
     const isTemporary =
-      options.sandbox || (isOwn && (await client.call('cluster.picture', undefined)).project?.before !== 'running');
+      !options.inPlace || (isOwn && (await client.call('cluster.picture', undefined)).project?.before !== 'running');
     const { run, failure } = await follow(ports, client, signal, {
       ...(learns(options) && { usesLearned: true }),
       ...settings,
@@ -245,10 +249,10 @@ async function resilience(
     printNothingToTest(ports, run, options);
     return EXIT.inconclusive;
   };
-  const testLearned: typeof test = (client, signal, isOwn) => {
+  const testLearned: typeof test = async (client, signal, isOwn) => {
+    ports.stderr(`${describeInPlace(await client.call('cluster.picture', undefined), settings)}\n`);
     const run = () => test(client, signal, isOwn);
-    const learnAndRun = () =>
-      withLearned({ ports, client, signal, options, storeLogin, isOwn }, options.preferred, run);
+    const learnAndRun = () => withLearned({ ports, client, signal, options, isOwn }, options.preferred, run);
     return withOutsidePolicy(ports, client, outside, learns(options) ? learnAndRun : run);
   };
   const inRunningPanel = async (client: Client): Promise<ExitCode | null> => {
@@ -258,12 +262,11 @@ async function resilience(
     return testLearned(client, stop.signal, false);
   };
   // `asked` names the services that the requests go to. The project is not started if it lacks one of them.
-  const code = options.sandbox
-    ? await inSandbox(ports, project, { ...options, storeLogin }, (client, signal) => test(client, signal, false))
-    : ((await withPanelOr(ports.home, inRunningPanel, () => Promise.resolve(null))) ??
-      (await withProject(ports, { ...project, asked: servicesNamedIn(requests) }, ({ client, signal }) =>
-        testLearned(client, signal, true),
-      )));
+  const wanted = { ...project, asked: servicesNamedIn(requests) };
+  const code = options.inPlace
+    ? ((await withPanelOr(ports.home, inRunningPanel, () => Promise.resolve(null))) ??
+      (await withProject(ports, wanted, ({ client, signal }) => testLearned(client, signal, true))))
+    : await inSandbox(ports, wanted, { ...options, storeLogin }, (client, signal) => test(client, signal, false));
   // If a signal stopped the run before it had a report, do not exit with success.
   if (hasReport || code !== EXIT.done) return code;
   ports.stderr('Inconclusive: stopped before the first check.\n');

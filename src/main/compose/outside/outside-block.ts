@@ -29,6 +29,8 @@ const ISOLATION: Omit<TapFault, 'peers'> = {
 const CHECK_MS = 500;
 
 export class OutsideBlock {
+  /** For a copy, its relay's address in each network. The relay forwards no packet. */
+  nextHops: ReadonlyMap<string, string> = new Map();
   readonly #session: ProjectSession;
   readonly #versions = new Map<Tap, string>();
   /** The nodes that have tried to call the outside, and those of them that have exited, each with its latest exit. */
@@ -118,6 +120,7 @@ export class OutsideBlock {
       // A tap executes commands in order. The probe fails if it has died, and its rules with it.
       if (isCurrent) await tap.probe();
       else await Promise.all([tap.apply({ ...REFUSAL, peers }), tap.apply({ ...ISOLATION, peers: isolated })]);
+      if (!isCurrent && this.nextHops.size > 0) await tap.route([...this.nextHops.values()]);
       return true;
     } catch (cause) {
       await this.#session.refresh();

@@ -42,7 +42,8 @@ export class OutsideGuard {
     const isCopy = session.project.copy !== undefined;
     return Visit.begin({
       session,
-      policy: isCopy ? 'block' : policy,
+      // A copy has its policy for its whole life.
+      policy: !isCopy ? policy : this.#blocks.get(session)?.isHeld ? 'block' : 'allow',
       signal,
       consent: this.#consent,
       ask: (messages) => this.#ask(messages, signal),
@@ -55,14 +56,14 @@ export class OutsideGuard {
     });
   }
 
-  /** Blocks the outside for the open copy's whole life, so that visits need no gate. Throws `outside-not-blocked`. */
-  async blockCopy(): Promise<AsyncDisposable> {
-    const session = this.#session();
-    await using undo = new AsyncDisposableStack();
-    const block = this.#blockOf(session);
-    undo.use(await block.hold());
-    undo.use(await gateStarts(session, block, this.#context));
-    return undo.move();
+  /**
+   * The networks of the open copy lead nowhere. This makes its calls to the outside visible, and lets them fail at once.
+   * Throws `outside-not-blocked`.
+   */
+  blockCopy(nextHops: ReadonlyMap<string, string>): Promise<AsyncDisposable> {
+    const block = this.#blockOf(this.#session());
+    block.nextHops = nextHops;
+    return block.hold();
   }
 
   /** Forgets the answers, and which writes were tried. */

@@ -13,14 +13,13 @@ export type GateContext = { leases: LeaseHolder; home: string };
 /** Longer than any run. If Orrery dies, the watchdog resumes the containers at once. */
 const LEASE_MS = 24 * 3_600_000;
 
-/** Throws `fault-not-held`. A copy needs no lease, because its own watchdog deletes it. */
+/** Throws `fault-not-held`. */
 export async function gateStarts(
   session: ProjectSession,
   block: OutsideBlock,
   { leases, home }: GateContext,
 ): Promise<AsyncDisposable> {
   const { docker, hooks, composeName } = session;
-  const isCopy = session.project.copy !== undefined;
   const [lease, containers] = [`outside-${randomUUID()}`, membersOf(session).map(({ container }) => container.id)];
   const passing = new Map<string, Promise<void>>();
   async function pauseUntilBlocked(id: string): Promise<void> {
@@ -34,7 +33,7 @@ export async function gateStarts(
   }
   // The container may have exited again. A tap that fails is reported by the block.
   const pass = async (id: string): Promise<void> => {
-    if ((isCopy || containers.includes(id)) && !passing.has(id))
+    if (containers.includes(id) && !passing.has(id))
       passing.set(
         id,
         pauseUntilBlocked(id)
@@ -45,17 +44,15 @@ export async function gateStarts(
   };
 
   await using undo = new AsyncDisposableStack();
-  if (!isCopy) {
-    await leases.hold(lease, {
-      engine: 'docker',
-      home,
-      nodes: [],
-      containers,
-      stopped: { panelPid: process.pid, containers: [] },
-    });
-    undo.defer(() => leases.release(lease));
-    leases.setEnd(lease, Date.now() + LEASE_MS);
-  }
+  await leases.hold(lease, {
+    engine: 'docker',
+    home,
+    nodes: [],
+    containers,
+    stopped: { panelPid: process.pid, containers: [] },
+  });
+  undo.defer(() => leases.release(lease));
+  leases.setEnd(lease, Date.now() + LEASE_MS);
   const closing = new AbortController();
   undo.defer(async () => {
     closing.abort();

@@ -88,8 +88,13 @@ export class Visit implements AsyncDisposable {
       this.#lagMs = Math.min(Math.max(0, Date.now() - this.#firstWriteMs), JOBS_MS.asking);
   }
 
-  /** A block outlasts the jobs of the last writes, until none has tried to call the outside for a while. */
+  get #isOnCopy(): boolean {
+    return this.#context.session.project.copy !== undefined;
+  }
+
+  /** A block of the project itself outlasts the jobs of the last writes, until none has tried to call the outside for a while. */
   async [Symbol.asyncDispose](): Promise<void> {
+    if (this.#isOnCopy) return this.#undo.disposeAsync();
     const attempts = (): number => this.#calls.list.reduce((sum, { calls }) => sum + calls, 0);
     const deadlineMs = Date.now() + JOBS_MS.asking + this.#lagMs;
     for (let seen = 0; this.block?.ended.aborted === false && attempts() > seen && Date.now() < deadlineMs;) {
@@ -166,10 +171,9 @@ export class Visit implements AsyncDisposable {
     for (const call of fresh) {
       const { service, host } = call;
       const isAllowed = policy === 'allow' || consent.allowed.has(host);
-      const decision = this.block === null ? isAllowed && 'allowed' : 'blocked';
-      this.notes.push(
-        decision ? message(`resilience.outside.${decision}`, { service, host }) : this.#warningOf(call, label),
-      );
+      const blocked = this.#isOnCopy ? 'resilience.copy.blocked' : 'resilience.outside.blocked';
+      const decision = this.block === null ? isAllowed && 'resilience.outside.allowed' : blocked;
+      this.notes.push(decision ? message(decision, { service, host }) : this.#warningOf(call, label));
       this.#noted.add(host);
     }
     if (isFirst && policy === undefined) this.notes.push(message('resilience.outside.options'));

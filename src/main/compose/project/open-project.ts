@@ -25,7 +25,7 @@ export type OpenProjectOptions = {
 };
 /** What it takes to open a project again. */
 export type SuspendedProject = { project: ProjectInfo; place: ProjectLocation | null };
-/** The disposable copy that runs in a project's place. */
+/** The disposable copy that is open in a project's place. */
 export type OpenCopy = {
   /** The original's folder and files. */
   place: ProjectLocation;
@@ -35,9 +35,9 @@ export type OpenCopy = {
   /** Brings the user's current files into the copy's Compose file and volumes. Returns the nodes that mount an edit. */
   applyEdits(session: ProjectSession, signal: AbortSignal): Promise<MountScan['restarted']>;
   sourceRoots(service: string): SourceRoots;
-  /** Ends the copy's programs. Call it while they still have their taps. */
+  /** Gives the original its ports back, and ends the copy's programs. */
   kill(): Promise<void>;
-  /** Deletes the copy, and starts what ran before. */
+  /** Deletes the copy. */
   remove(): Promise<void>;
 };
 type OpenProjectState = {

@@ -203,6 +203,7 @@ export class Projects {
       );
     const startedMs = this.#options.clock.monotonicMs();
     if (isRunning) {
+      await checkNotCopied(target.engine, found.name);
       const location = locationFromLabels(found) ?? place;
       await this.#startSession(
         target,
@@ -237,7 +238,7 @@ export class Projects {
     await this.#closing;
   }
 
-  /** Closes the open project, if any, and leaves it running, so that a copy can take its place. */
+  /** Closes the open project, if any, and leaves it running, so that its copy can be opened. */
   async suspend(): Promise<SuspendedProject | null> {
     const suspended = this.#open?.suspended ?? null;
     if (suspended !== null) await this.#close('leave');

@@ -2,7 +2,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import type { ScriptSettings } from '#contract/copy-schema.ts';
 import type { ResilienceState } from '#contract/resilience-schema.ts';
 import { baselineText } from '#core/compose/resilience/baseline/baseline.ts';
 import { EXIT, type ExitCode } from '../../shared/command-line/exit.ts';
@@ -13,27 +14,35 @@ const { signal } = new AbortController();
 const SLOW = { tags: ['slow'], timeout: RUN_LIMIT_MS };
 let club: WeakProject;
 
-beforeAll(async () => void (club = await openWeakProject('club')), RUN_LIMIT_MS);
+let script: ScriptSettings;
+
+beforeAll(async () => {
+  club = await openWeakProject('club');
+  ({ script } = await club.client.call('copy.open', { project: { name: club.name } }));
+}, RUN_LIMIT_MS);
 afterAll(() => club.close(), RUN_LIMIT_MS);
 
-async function site(): Promise<string> {
+/** The copy, through its relay or at the original's port. */
+async function site(port: 'host' | 'original' = 'host'): Promise<string> {
   const { nodes } = await club.client.call('cluster.picture', undefined);
-  return `http://127.0.0.1:${nodes.flatMap(({ service }) => service?.ports ?? [])[0]?.host}`;
+  return `http://127.0.0.1:${nodes.flatMap(({ service }) => service?.ports ?? [])[0]?.[port]}`;
 }
 
 const smokeTest = async (): Promise<string> =>
-  `"${process.execPath}" "${path.join(club.home, club.name, 'smoke.mjs')}" ${await site()}`;
+  `"${process.execPath}" "${path.join(club.home, club.name, 'smoke.mjs')}" ${await site('original')}`;
 
-async function learn(learnFrom: string, write: string[], run: () => Promise<ExitCode> = () => expect.unreachable()) {
+async function learn(learnFrom: string, run: () => Promise<ExitCode> = () => expect.unreachable()) {
   let output = '';
   const print = (text: string): void => void (output += text);
   const ports = { stdout: print, stderr: print, confirm: null };
-  const context = { ports, client: club.client, signal, options: { learnFrom, write }, storeLogin: undefined };
+  const context = { ports, client: club.client, signal, options: { learnFrom, write: [] }, script };
+  await club.client.call('sandbox.prepare', {});
   return { code: await withLearned(context, [], run), output };
 }
 
-async function runChecks(): Promise<ResilienceState> {
-  await club.client.call('resilience.start', { faults: ['refused'], requests: [], usesLearned: true });
+async function runChecks(...writes: string[]): Promise<ResilienceState> {
+  const sandbox = { faults: [], writes };
+  await club.client.call('resilience.start', { faults: ['refused'], sandbox, requests: [], usesLearned: true });
   for await (const state of club.client.stream('resilience.follow', undefined, signal))
     if (state?.progress === null) return state;
   throw new Error('the run did not end');
@@ -49,8 +58,8 @@ const storedText = (): string =>
 
 test('repeats the reads and the named writes, and stores and prints none of their secrets', SLOW, async () => {
   const states: ResilienceState[] = [];
-  const { code, output } = await learn(await smokeTest(), ['POST /events', 'POST /drafts', 'POST /votes'], async () => {
-    states.push(await runChecks());
+  const { code, output } = await learn(await smokeTest(), async () => {
+    states.push(await runChecks('POST /events', 'POST /votes'));
     return EXIT.done;
   });
   const report = states[0]?.report ?? expect.unreachable(output);
@@ -60,15 +69,8 @@ test('repeats the reads and the named writes, and stores and prints none of thei
     'POST web:8000/events',
     'POST web:8000/votes',
   ]);
-  expect(output).toMatch(/after POST web:8000\/drafts\n +after GET web:8000\/form\n/);
-  expect(report.notes).toContainEqual({
-    text: 'resilience.learn.only-steps',
-    values: { names: 'POST web:8000/drafts', label: 'POST web:8000/votes' },
-  });
   const failed = await (await fetch(`${await site()}/failed`)).text();
   expect(['/drafts', '/votes'].filter((step) => failed.includes(step))).toEqual(['/votes']);
-  expect(output).toContain('POST web:8000/events: reaches web → roster:8000; marked in title');
-  expect(output).toContain('--write "DELETE web:8000/events/*"');
   expect(await (await fetch(`${await site()}/deletions`)).text()).toBe('1');
   const journal = await club.client.call('journal.page', { beforeSeq: Number.MAX_SAFE_INTEGER, limit: 500 });
   const stored = storedText();
@@ -80,27 +82,15 @@ test('repeats the reads and the named writes, and stores and prints none of thei
   ]);
 });
 
-test('tests the other writes, but is inconclusive, if a named write needs a step without consent', SLOW, async () => {
-  const run = vi.fn<() => Promise<ExitCode>>(async () => EXIT.done);
-  const { code, output } = await learn(await smokeTest(), ['POST /votes', 'POST /events'], run);
-  expect([code, run.mock.calls.length]).toEqual([EXIT.inconclusive, 1]);
-  expect(output).toContain(
-    'Not tested under continuous traffic, because the application rejected the copies: POST web:8000/votes.',
-  );
-  expect(output).toContain('step 3 of 3, POST web:8000/votes, was rejected; a copy got 409');
-  expect(output).toContain('needs: --write "POST web:8000/drafts"');
-});
-
 test('does not begin if no named write was learned', SLOW, async () => {
-  expect(await learn(await smokeTest(), ['POST /typo'])).toEqual({
-    code: EXIT.inconclusive,
-    output: expect.stringContaining('no learned write that can be repeated matches POST /typo'),
-  });
+  let state: ResilienceState | undefined;
+  await learn(await smokeTest(), async () => ((state = await runChecks('POST /typo')), EXIT.done));
+  expect(state?.failure).toMatchObject({ code: 'bad-usage', error: expect.stringContaining('POST /typo') });
 });
 
 test.for([
-  ['fails', 'echo last words && exit 4', /ended with exit code 4\.\n.*\n {2}last words/],
-  ['sends nothing', 'echo last words', /no request was learned\.\n.*on the host.*\n.*\n {2}last words/],
+  ['fails', 'echo last words && exit 4', /ended with exit code 4\.\n.*\n.*\n {2}last words/],
+  ['sends nothing', 'echo last words', /no request was learned\.\n.*\n {2}last words/],
 ] as const)('is inconclusive if the command %s', SLOW, async ([, command, expected]) => {
-  expect(await learn(command, [])).toEqual({ code: EXIT.inconclusive, output: expect.stringMatching(expected) });
+  expect(await learn(command)).toEqual({ code: EXIT.inconclusive, output: expect.stringMatching(expected) });
 });

@@ -10,7 +10,7 @@ const MAX_PAGE_BYTES = 512 * 1_024;
 /** A development server may compile a page on its first request. */
 const PAGE_TIMEOUT_MS = 20_000;
 
-type Endpoint = Pick<WebPort, 'address' | 'hostPort'>;
+type Endpoint = Pick<WebPort, 'address' | 'hostPort' | 'original'>;
 
 export type Page = {
   /** The path that was requested first. */
@@ -82,7 +82,7 @@ async function follow(port: Endpoint, origin: URL, path: string, signal: AbortSi
 /** Never rejects. */
 export function findHome(port: Endpoint, signal: AbortSignal): Promise<Page> {
   const host = port.address === undefined ? 'localhost' : urlHostOf(port.address);
-  return follow(port, new URL(`http://${host}:${port.hostPort}`), '/', signal);
+  return follow(port, new URL(`http://${host}:${port.original ?? port.hostPort}`), '/', signal);
 }
 
 /** Whether the page responds alike to `service:port/path`, which is sent with the published address as its `Host`. */

@@ -97,7 +97,7 @@ export async function startCapture(
   return {
     addresses: published
       .flatMap(portsOf)
-      .map(({ address = '127.0.0.1', host }) => `http://${urlHostOf(address)}:${host}`),
+      .map(({ address = '127.0.0.1', host, original = host }) => `http://${urlHostOf(address)}:${original}`),
     ended: Promise.all([...following, ended.aborted || once(ended, 'abort')]),
     async end() {
       if (!ended.aborted) await delay(REPORTED_WITHIN_MS);

@@ -19,10 +19,12 @@ import { hasFinished, isDown, type NodeSnapshot } from '#core/shared/state/clust
 import { Latest } from '../../shared/latest.ts';
 import type { OutsideGuard } from '../outside/outside-guard.ts';
 import { OutsideDeclined } from '../outside/visit.ts';
+import type { CopyAccess } from '../sandbox/copy/copy-service.ts';
 import { openAuditStores } from './audit-stores.ts';
 import type { Chain } from './learned-steps.ts';
 import { startCapture, type Capture, type TapOf } from './learning-capture.ts';
 import { Notebook } from './learning-notebook.ts';
+import { WRITES_NEED_COPY } from './in-place.ts';
 import { LearningResults } from './learning-results.ts';
 import { Trials, type Trial } from './learning-trials.ts';
 import { WriteTrial } from './learning-write.ts';
@@ -80,6 +82,8 @@ async function hasOutsideJob(read: Noted, trials: Trials, calls: readonly Observ
 export class LearningService {
   /** Also receives each request of a first capture. */
   onCaptured: ((captured: Noted['captured']) => void) | null = null;
+  /** Null unless a copy is open. */
+  copy: () => Pick<CopyAccess, 'openGateway' | 'closeGateway'> | null = () => null;
   readonly #connect: () => Client;
   readonly #tapOf: TapOf;
   readonly #readSecrets: () => Promise<string[]>;
@@ -116,13 +120,9 @@ export class LearningService {
 
   get handlers(): HandlersOf<'learning'> {
     return {
-      'learning.capture': (_, signal) => this.#captureRequests(signal),
+      'learning.capture': (input, signal) => this.#captureRequests(input?.hasCommand === true, signal),
       'learning.end': () => this.endCapture(),
       'learning.propose': (input, context) => this.#propose(input, context?.signal),
-      'learning.match': async ({ patterns }) => ({
-        labels: this.#notebook.match(patterns),
-        state: this.#enter(this.#phase),
-      }),
       'learning.choose': (choice, context) => this.#choose(choice, context?.signal),
       'learning.renew': async ({ hasLoggedIn }) => {
         await this.#capture?.end();
@@ -192,11 +192,12 @@ export class LearningService {
     return hasLoggedIn && notebook.requests.size > 0 ? notebook : null;
   }
 
-  async *#captureRequests(closed: AbortSignal): AsyncGenerator<LearningState> {
+  async *#captureRequests(hasCommand: boolean, closed: AbortSignal): AsyncGenerator<LearningState> {
     this.#requireIdle();
     if (this.#renewal === null) this.#startAfresh();
     const [notebook, client] = [this.#renewal?.notebook ?? this.#notebook, this.#connect()];
-    const signal = AbortSignal.any([closed, this.#forgetting.signal]);
+    const [copy, done] = [this.copy(), new AbortController()];
+    const signal = AbortSignal.any([closed, this.#forgetting.signal, done.signal]);
     let secrets: string[] = [];
     const listener = {
       hasInternal: this.onCaptured !== null,
@@ -210,7 +211,6 @@ export class LearningService {
       onUnreadable: notebook.addUnreadable.bind(notebook),
     };
     this.#enter('capturing');
-    const done = new AbortController();
     try {
       const calls = observeCalls(client, () => this.#nodes, done.signal);
       secrets = await this.#readSecrets();
@@ -218,11 +218,19 @@ export class LearningService {
       this.#nodes = (await client.call('cluster.picture', undefined)).nodes;
       const watched = this.#watchCalls(notebook, calls, capture, signal);
       watched.catch(() => undefined);
-      [this.#capture, this.#addresses] = [{ end: () => capture.end().then(() => watched) }, capture.addresses];
+      const refused = await copy?.openGateway(hasCommand, signal);
+      refused?.addEventListener('abort', () => done.abort());
+      const end = async (): Promise<void> => {
+        await Promise.all([capture.end().then(() => watched), copy?.closeGateway()]);
+        refused?.throwIfAborted();
+      };
+      [this.#capture, this.#addresses] = [{ end }, capture.addresses];
       yield this.#enter('capturing');
-      await watched;
+      await watched.finally(() => refused?.throwIfAborted());
     } finally {
       done.abort();
+      // Whoever ends the capture or deletes the copy gets a failure.
+      await copy?.closeGateway().catch(() => undefined);
       client.close();
       if (this.#phase === 'capturing' && !this.#isHandingOver) this.#enter('idle');
     }
@@ -278,6 +286,7 @@ export class LearningService {
     this.#requireIdle();
     const { tried, chosen } = this.#results;
     const noted = this.#notebook.requests.get(label) ?? throwUsageError('that request was not learned');
+    if (isChosen && noted.kind === 'write' && this.copy() === null) throwUsageError(WRITES_NEED_COPY);
     if (isChosen && tried.get(label)?.rejected !== null) await this.#try([noted], options, signal);
     const result = tried.get(label);
     if (isChosen && result?.rejected === null) {

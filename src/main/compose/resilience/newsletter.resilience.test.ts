@@ -1,4 +1,4 @@
-/** A write whose job calls a container outside the project. That container's log is the ground truth. */
+/** A run in place, whose requests call a container outside the project. That container's log is the ground truth. */
 import { afterAll, afterEach, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { PROGRAM_POLL } from '#scripts/test/timeouts.ts';
 import type { OutsidePolicy, OutsideQuestion } from '#contract/outside-schema.ts';
@@ -11,7 +11,6 @@ const { signal } = new AbortController();
 const SLOW = { tags: ['slow'], timeout: RUN_LIMIT_MS };
 const PROVIDER = `require('http').createServer((_, response) => (console.log('mail'), response.end()))
   .listen(8000, () => console.log('listening'))`;
-const CALLS = { text: 'resilience.outside.calls', values: { service: 'worker', host: 'provider:8000' } };
 let project: WeakProject;
 
 const logged = async (container: string, word: string): Promise<number> =>
@@ -45,7 +44,7 @@ const start = (path: string, outside?: OutsidePolicy) =>
   project.client.call('resilience.start', {
     faults: ['stop'],
     only: ['worker'],
-    requests: [`POST web:8000${path}`],
+    requests: [`GET web:8000${path}`],
     outside,
   });
 
@@ -60,18 +59,14 @@ async function question(): Promise<OutsideQuestion> {
   throw new Error('the stream ended');
 }
 
-test('a write that stays in the project gets no warning', SLOW, async () => {
+test('a read that stays in the project gets no warning', SLOW, async () => {
   await start('/likes');
   expect(await until(({ progress }) => progress?.step === 'watching')).toMatchObject({ progress: { warnings: [] } });
 });
 
-test('waits for the job of one copy and asks; without consent, no other is sent', SLOW, async () => {
-  await start('/signups?after=1500', 'ask');
-  const { id, messages } = await question();
-  expect(messages).toMatchObject([CALLS]);
-  await project.client.call('outside.answer', { id, answer: 'cancel' });
-  expect(await until(() => false)).toMatchObject({ failure: null, report: null });
-  expect(await logged('provider', 'mail')).toBe(1);
+test('a write is refused', async () => {
+  const start = { faults: ['stop' as const], requests: ['POST web:8000/signups'] };
+  await expect(project.client.call('resilience.start', start)).rejects.toThrow(/writes are tested only on a copy/);
 });
 
 async function mailsDuring(work: () => Promise<unknown>): Promise<number> {
@@ -135,11 +130,11 @@ test('the block holds through a restart, and ends with the run', SLOW, async () 
 });
 
 test('a script is warned before the first fault', SLOW, async () => {
-  await start('/signups');
+  await start('/resend');
   const { progress } = await until((state) => state.progress?.warnings?.length);
   expect(progress).toMatchObject({
     trial: null,
-    warnings: [{ values: CALLS.values }, { text: 'resilience.outside.options' }],
+    warnings: [{ values: { service: 'web', host: 'provider:8000' } }, { text: 'resilience.outside.options' }],
   });
 });
 

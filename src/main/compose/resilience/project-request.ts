@@ -3,7 +3,13 @@ import { brotliDecompressSync, unzipSync, zstdDecompressSync } from 'node:zlib';
 import { subject } from '#containers/compose/tap/decoders/names.ts';
 import type { ResponseEnd } from '#contract/inputs.ts';
 import { splitAddress, type RequestSpec } from '#core/shared/input/request-spec.ts';
-import { hostPortOf, isLocalAddress, publishedHostOf, type RequestTarget } from '#core/shared/input/request-targets.ts';
+import {
+  hostPortOf,
+  isLocalAddress,
+  mappingOf,
+  publishedHostOf,
+  type RequestTarget,
+} from '#core/shared/input/request-targets.ts';
 import { pageRequestOf } from '#core/compose/workload/redirect-page.ts';
 import { HOST } from '#core/compose/resilience/edge.ts';
 import { serviceOf } from '#core/compose/resilience/recording/recorder.ts';
@@ -122,7 +128,7 @@ export const maskedPath = (path: string): string => subject(path.replace(/;.*/, 
 
 /**
  * Returns the URL to connect to. `hostHeader` keeps the host name from the user's URL, because proxies use that name
- * for routing and sites use it for redirects.
+ * for routing and sites use it for redirects. For that reason, a copy gets the original's port in it.
  */
 function destinationOf(
   { address }: RequestSpec,
@@ -137,8 +143,9 @@ function destinationOf(
     publishedHostOf(target, nodes) ??
     (host.startsWith('127.') && isLocalAddress(host) ? host : target.service === null ? 'localhost' : '127.0.0.1');
   const keepsName = isLocalAddress(host) && host !== '' && host !== '::1';
+  const original = mappingOf(target, nodes)?.original;
   return {
     url: `${scheme ?? 'http'}://${userinfo}${connectTo}:${hostPort}${path}${query}`,
-    hostHeader: keepsName ? [host, port ?? []].flat().join(':') : null,
+    hostHeader: keepsName ? [host, port ?? []].flat().join(':') : original ? `${connectTo}:${original}` : null,
   };
 }

@@ -82,7 +82,7 @@ test('checks real requests before the first fault, and stores none of their secr
     requests: [
       `curl '${site}/wp-admin/profile.php' -H '${HOST}' -b '${cookies}'`,
       `GET nginx:80/wp-admin/edit.php -H '${HOST}' -b 'expired=${SECRET}'`,
-      `POST nginx:80/index.php?s=${SECRET} -H '${HOST}' -H 'X-Api-Key: ${SECRET}' -d 'password=${SECRET}'`,
+      `GET nginx:80/index.php?s=${SECRET} -H '${HOST}' -H 'X-Api-Key: ${SECRET}'`,
       `GET http://ada:${SECRET}@nginx:80/readme.html`,
     ],
   });
@@ -96,7 +96,7 @@ test('checks real requests before the first fault, and stores none of their secr
       services: all,
       problem: 'rejected',
     },
-    { request: 'POST nginx:80/index.php?s=…', status: 200, location: null, services: all, problem: null },
+    { request: 'GET nginx:80/index.php?s=…', status: 200, location: null, services: all, problem: null },
     { request: 'GET nginx:80/readme.html', status: 200, location: null, services: ['nginx'], problem: 'shallow' },
   ]);
   expect(report.requests?.filter(invalidatesRun)).toHaveLength(1);

@@ -276,9 +276,7 @@ test.each([
 test('the command of a replayed finding stays in a sandbox', async () => {
   const file = `${import.meta.dirname}/recordings/writes/double-booking-old.jsonl.gz`;
   const { out } = await new RunningCommand(['resilience', '--replay', file], fakePorts('unused')).ended;
-  expect(out).toContain(
-    'Check: orrery resilience . --learn-from … --sandbox --update --write "POST api:8000/bookings"',
-  );
+  expect(out).toContain('Check: orrery resilience . --learn-from … --update --write "POST api:8000/bookings"');
 });
 
 test('a job in memory is one finding, and no finding names the table of a timer', () => {

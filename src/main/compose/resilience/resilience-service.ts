@@ -3,6 +3,7 @@ import path from 'node:path';
 import { OrreryError, toOrreryError } from '#protocol/errors.ts';
 import type { Client, HandlersOf } from '#contract/contract.ts';
 import type { ResilienceRun, ResilienceStart, ResilienceState } from '#contract/resilience-schema.ts';
+import { message } from '#core/compose/resilience/message.ts';
 import type { RecordedEvent } from '#core/compose/resilience/recording/events.ts';
 import { mergeReports, withFixes } from '#core/compose/resilience/result/comparison.ts';
 import { coverageOf } from '#core/compose/resilience/result/coverage.ts';
@@ -13,6 +14,7 @@ import { onCopy } from '#core/compose/resilience/result/sandbox-report.ts';
 import { Latest } from '../../shared/latest.ts';
 import { OutsideDeclined } from '../outside/visit.ts';
 import { logTextsOf } from '#core/compose/resilience/result/log-texts.ts';
+import { checkInPlace } from './in-place.ts';
 import type { LearnedWorkload } from './learning-service.ts';
 import { RecordingFile } from './recording-file.ts';
 import { runResilience, type ResilienceOptions } from './run-resilience.ts';
@@ -98,6 +100,7 @@ export class ResilienceService {
     const client = this.#connect();
     const { project, faults } = await client.call('cluster.picture', undefined).finally(() => client.close());
     if (project === null) throw new OrreryError('no-project');
+    if (project.copy === undefined) checkInPlace(start);
     if (this.#running !== null) throw new OrreryError('run-in-progress', { what: 'A resilience test' });
     // Refuse to start while faults are active. They would distort the measurements, and the run's cleanup would heal
     // them.
@@ -139,6 +142,7 @@ export class ResilienceService {
       file = new RecordingFile(this.#folder, Date.now());
       const result = await this.#runReport({
         ...start,
+        notes: copy === undefined ? [message('resilience.note.in-place')] : [],
         client,
         signal,
         onEvents,

@@ -5,6 +5,7 @@ import { OrreryError } from '#protocol/errors.ts';
 import type { Client } from '#contract/contract.ts';
 import type { RequestOffer, ResilienceStart } from '#contract/resilience-schema.ts';
 import type { RequestSpec } from '#core/shared/input/request-spec.ts';
+import type { ResilienceMessage } from '#core/compose/resilience/message.ts';
 import type { ResilienceProgress } from '#core/compose/resilience/runner/progress.ts';
 import { Runner, type Input, type RunnerOptions } from '#core/compose/resilience/runner/runner.ts';
 import type { FaultName, RecordedEvent } from '#core/compose/resilience/recording/events.ts';
@@ -54,6 +55,8 @@ export type ResilienceOptions = RunnerOptions & {
   /** Watches for calls that leave the project, and applies the policy `outside` to them. */
   guard?: OutsideGuard;
   outside?: ResilienceStart['outside'];
+  /** Added to the report. */
+  notes?: readonly ResilienceMessage[];
   /** Receives the links that the search for requests saw. */
   onOffer?(offer: RequestOffer): void;
   /** The connections to test, such as `api -> store`. An empty list selects all. */
@@ -88,7 +91,11 @@ export async function runResilience(options: ResilienceOptions): Promise<Resilie
     const named = [...options.requests, ...(options.learned?.requests ?? [])];
     const found = named.length === 0 ? await findRequests(client, signal, options.outside) : null;
     if (found !== null) options.onOffer?.(found.offer);
-    const notes = (found?.notes ?? []).map((note): Input => ({ type: 'note', atMs: Date.now(), note }));
+    const notes = [...(options.notes ?? []), ...(found?.notes ?? [])].map((note): Input => ({
+      type: 'note',
+      atMs: Date.now(),
+      note,
+    }));
     return await guardRun(
       {
         ...options,

@@ -4,6 +4,7 @@ import type { Values } from '#core/compose/resilience/experiments/encode.ts';
 import type { TimedCall } from '#core/compose/resilience/experiments/late-jobs.ts';
 import type { Setting } from '#core/compose/resilience/experiments/normal-outcome.ts';
 import type { Experiment, ExperimentCall } from '#core/compose/resilience/recording/experiment-events.ts';
+import type { BlockedCalls } from '../outside/blocked-calls.ts';
 import type { Gates, SeenCall } from './gates.ts';
 import type { Services } from './services.ts';
 import type { TrackedStores } from './tracked-stores.ts';
@@ -13,6 +14,7 @@ export type Bench = {
   stores: TrackedStores;
   gates: Gates;
   services: Services;
+  blocked: Pick<BlockedCalls, 'list'>;
   values: Values;
   setting: Pick<Setting, 'stores' | 'keyStores'>;
   /** The polls that come only every few seconds, each with its queue, the smoke test's writes that followed a silence, and those of its jobs. */

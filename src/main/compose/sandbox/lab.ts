@@ -107,7 +107,7 @@ class Trial {
   }
 
   decide(seen: SeenCall): GateVerdict | Promise<GateVerdict> {
-    if (this.#isObserving || (seen.isEntry && !this.#bench.services.isOnHost)) return 'pass';
+    if (this.#isObserving || seen.isEntry) return 'pass';
     this.#log.add(seen, this.#inFlight > 0);
     this.#crashes.addCall(seen);
     const [{ call }, { action }] = [seen, this.#plan];

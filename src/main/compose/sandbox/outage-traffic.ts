@@ -1,28 +1,28 @@
 /** Chooses the learned requests that run continuously during a sandbox's outages. */
 import type { Experiments } from '#core/compose/resilience/experiments/experiments.ts';
 import { connectionKey } from '#core/compose/resilience/edge.ts';
-import type { ResilienceOptions } from '../resilience/run-resilience.ts';
+import type { SandboxOptions } from './sandbox-service.ts';
 
 /** Each write that is tried takes seconds, and each that is chosen slows every check. */
-const [TRIED_MAX, CHOSEN_MAX] = [6, 3];
+const TRIED_MAX = 6;
+export const CHOSEN_MAX = 3;
 
 /**
  * Chooses the reads as any run does, and the few writes that reach the most connections.
- * `labels` has the learned request of each write that may run.
+ * `labels` has the learned request of each write that may run. Without `experiments`, the first ones are chosen.
  */
 export async function chooseTraffic(
-  { client, signal, rate, storeLogin }: ResilienceOptions,
+  { client, signal, rate, storeLogin, sandbox: { preferred = [] } }: SandboxOptions,
   experiments: Experiments | null,
   labels: readonly (string | undefined)[],
 ): Promise<void> {
-  const learned = await client.call('learning.propose', { preferred: [], rate }, { signal });
+  const learned = await client.call('learning.propose', { preferred, rate }, { signal });
   const steps = learned.requests.flatMap(({ label, isWrite }) => (isWrite ? label : []));
-  const candidates = (experiments?.setting.writes ?? [])
-    .flatMap(({ appended }, write) => {
-      const label = labels[write];
-      if (label === undefined || !steps.includes(label) || experiments?.untested.has(write) !== false) return [];
-      const reach = new Set(experiments.normalOf(write).calls.map(connectionKey));
-      return { label, reach, appends: appended.length };
+  const candidates = labels
+    .flatMap((label, write) => {
+      if (label === undefined || !steps.includes(label) || experiments?.untested.has(write)) return [];
+      const reach = new Set(experiments?.normalOf(write).calls.map(connectionKey) ?? [label]);
+      return { label, reach, appends: experiments?.setting.writes[write]?.appended.length ?? 0 };
     })
     // A write that adds rows is the likeliest to accept fresh copies.
     .toSorted((a, b) => b.reach.size - a.reach.size || b.appends - a.appends);

@@ -42,6 +42,7 @@ import type {
   ExperimentPlan,
   WriteFault,
 } from '#core/compose/resilience/recording/experiment-events.ts';
+import { whyBlocked } from './blocked-writes.ts';
 import { LateJobSearch } from './late-job-search.ts';
 import { Learner } from './learner.ts';
 import { Races } from './races.ts';
@@ -79,7 +80,9 @@ export class Procedure {
     const learner = new Learner(this.#context, this.#tester);
     const replicas = new ReplicaCheck(this.#context, this.#tester, learner);
     const begin = async (write: number): Promise<void> => {
-      const reason = await replicas.learn(write);
+      const earlier = this.#context.bench.blocked.list;
+      const unlearned = await replicas.learn(write);
+      const reason = (await whyBlocked(this.#context, this.#tester, { write, earlier })) ?? unlearned;
       if (reason !== null) return record({ type: 'write-untested', atMs: Date.now(), write, reason });
       if (!experiments.hasIdentity(write)) await this.#learnCounters(write);
       await this.#learnSequence(write);

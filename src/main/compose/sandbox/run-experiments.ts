@@ -11,6 +11,7 @@ import type { EventOf, RecordedEvent } from '#core/compose/resilience/recording/
 import type { ExperimentCall, WriteFault } from '#core/compose/resilience/recording/experiment-events.ts';
 import type { ResilienceReport } from '#core/compose/resilience/result/report.ts';
 import { SandboxAssessment } from '#core/compose/resilience/result/sandbox-report.ts';
+import type { BlockedCalls } from '../outside/blocked-calls.ts';
 import { readLogs } from '../resilience/log-reader.ts';
 import type { ResilienceOptions } from '../resilience/run-resilience.ts';
 import { watchPolls } from './background.ts';
@@ -31,7 +32,14 @@ const CHECK_MS = 4_000;
 /** This note explains why a run is slow, so it cannot wait for the report. */
 const THROTTLED = 'resilience.write.throttled';
 
-export type Site = { project: string; stores: TrackedStores; gates: Gates; services: Services; journey: Journey };
+export type Site = {
+  project: string;
+  stores: TrackedStores;
+  gates: Gates;
+  services: Services;
+  journey: Journey;
+  blocked: BlockedCalls;
+};
 
 /** `rivals` and `callbacks` may turn out to be writes too. */
 type Learned = { writes: readonly LearnedWrite[]; rivals: readonly Rival[]; callbacks: readonly Callback[] };
@@ -86,7 +94,8 @@ export async function runExperiments(
     ...describeWrites(bench.writes),
   });
   bench.writes.onThrottled = noteEachServiceOnce(record);
-  for (const note of openingNotesOf(site)) record({ type: 'note', atMs: Date.now(), note });
+  for (const note of [...(options.notes ?? []), ...openingNotesOf(site)])
+    record({ type: 'note', atMs: Date.now(), note });
   for (const [write, { reason }] of writes.entries())
     if (reason !== null) record({ type: 'write-untested', atMs: Date.now(), write, reason });
   const { experiments } = assessment;
@@ -127,7 +136,7 @@ function noteEachServiceOnce(record: (event: RecordedEvent) => void): (service: 
   };
 }
 
-function openingNotesOf({ stores, journey }: Site): ResilienceMessage[] {
+export function openingNotesOf({ stores, journey }: Pick<Site, 'stores' | 'journey'>): ResilienceMessage[] {
   const lists = { refused: listOf(refusedIn(journey)), logins: listOf(loginsIn(journey)) };
   return [
     ...Object.entries(lists).flatMap(([name, names]) => (names ? message(`resilience.write.${name}`, { names }) : [])),
@@ -135,7 +144,8 @@ function openingNotesOf({ stores, journey }: Site): ResilienceMessage[] {
   ];
 }
 
-const closingNotesOf = ({ services }: Site, isStopped: boolean): ResilienceMessage[] => [
+const closingNotesOf = ({ services, blocked }: Site, isStopped: boolean): ResilienceMessage[] => [
+  ...blocked.notes,
   ...[...new Set(services.exits.map((exit) => exit.service))].map((service) =>
     message('resilience.write.exited', { service }),
   ),

@@ -4,11 +4,13 @@ import type { Client, HandlersOf, InputOf } from '#contract/contract.ts';
 import type { ResilienceStart } from '#contract/resilience-schema.ts';
 import type { SeenWrite } from '#contract/sandbox-schema.ts';
 import { isAboutLeftWrites } from '#core/compose/resilience/audit/summary.ts';
-import { HOST } from '#core/compose/resilience/edge.ts';
 import { message } from '#core/compose/resilience/message.ts';
-import type { RecordedEvent } from '#core/compose/resilience/recording/events.ts';
+import { sandboxRefusal } from '#core/compose/sandbox/copy/refusals.ts';
+import { FAULT_NAMES, type FaultName, type RecordedEvent } from '#core/compose/resilience/recording/events.ts';
 import type { ResilienceReport } from '#core/compose/resilience/result/report.ts';
 import type { SandboxAssessment } from '#core/compose/resilience/result/sandbox-report.ts';
+import type { Experiments } from '#core/compose/resilience/experiments/experiments.ts';
+import type { ClusterSnapshot } from '#core/shared/state/cluster-snapshot.ts';
 import { throwUsageError } from '#core/shared/input/parse-values.ts';
 import { Latest } from '../../shared/latest.ts';
 import { lockForRun } from '../../shared/store/project-lock.ts';
@@ -17,18 +19,21 @@ import { awaitReady } from '../resilience/await-ready.ts';
 import type { LearningService } from '../resilience/learning-service.ts';
 import type { ResilienceOptions } from '../resilience/run-resilience.ts';
 import { possibleCallbacksIn } from './callbacks.ts';
+import { readRequestsOf } from '../resilience/synthetic-traffic.ts';
+import type { CopyAccess } from './copy/copy-service.ts';
 import { Gates } from './gates.ts';
 import { Journey } from './journey.ts';
 import { seenIn, whyUnmatched, writesOf, type LearnedWrite } from './learned-writes.ts';
 import { namedWrites } from './named-writes.ts';
-import { chooseTraffic } from './outage-traffic.ts';
+import { chooseTraffic, CHOSEN_MAX } from './outage-traffic.ts';
 import { possibleRivalsIn } from './rival-reads.ts';
-import { runExperiments } from './run-experiments.ts';
+import { openingNotesOf, runExperiments } from './run-experiments.ts';
 import { Services } from './services.ts';
 import { trackStores, type TrackedStores } from './tracked-stores.ts';
 
 type Dependencies = {
   session(): ProjectSession;
+  copy(): CopyAccess | null;
   connect(): Client;
   learning: LearningService;
   runUnderTraffic(options: ResilienceOptions): Promise<ResilienceReport>;
@@ -36,6 +41,17 @@ type Dependencies = {
 type Tracked = { stores: TrackedStores; gates: Gates; journey: Journey };
 export type SandboxOptions = ResilienceOptions &
   Pick<ResilienceStart, 'usesLearned'> & { sandbox: NonNullable<ResilienceStart['sandbox']> };
+
+const allFaultsOf = ({ faults, sandbox }: SandboxOptions): FaultName[] =>
+  FAULT_NAMES.filter((fault) => [...faults, ...sandbox.faults].includes(fault));
+
+/** A program on this machine would go on using the original, and the outside. */
+function refuseHostRequests({ requests, reads = [] }: SandboxOptions, { project, nodes }: ClusterSnapshot): void {
+  const refusals = readRequestsOf([...requests, ...reads], nodes)
+    .filter(({ target }) => target.service === null)
+    .map(({ label }) => message('resilience.copy.host-application', { request: label }));
+  if (refusals.length > 0) throw sandboxRefusal(project?.name ?? '', refusals);
+}
 
 export class SandboxService {
   /** Set while a run chooses learned requests, which is otherwise refused during a run. */
@@ -81,52 +97,96 @@ export class SandboxService {
     return null;
   }
 
-  /** Throws `bad-usage` before `sandbox.prepare` or if a pattern names no write, and as `runResilience` does. */
-  async run(options: SandboxOptions): Promise<ResilienceReport> {
-    const { client, signal, sandbox } = options;
-    const { stores, gates, journey } = this.#tracked ?? throwUsageError('the sandbox has not been prepared');
-    const { learning } = this.#dependencies;
-    const session = this.#dependencies.session();
-    const releaseLock = lockForRun(await client.call('cluster.picture', undefined));
-    let assessment: SandboxAssessment;
-    let writes: LearnedWrite[];
-    try {
-      const { requests } = await learning.endCapture();
-      learning.onCaptured = null;
-      await awaitReady(client, signal);
-      await gates.refresh();
-      const services = new Services({ session, gates, client, signal });
-      const storingReads = requests.flatMap((one) => (one.isWrite && one.label.startsWith('GET ') ? one.label : []));
-      const named = await namedWrites(options, sandbox.writes, journey);
-      writes = [...writesOf(journey, sandbox.writes, storingReads), ...named];
-      services.isOnHost = named.some(({ original }) => original?.request.service === HOST);
-      const lastState = await journey.end();
-      const isNew = ({ label }: LearnedWrite): boolean => writes.every((one) => one.label !== label);
-      const rivals = possibleRivalsIn(journey, sandbox.writes).filter(isNew);
-      const callbacks = possibleCallbacksIn(journey, sandbox.writes).filter(isNew);
-      const unmatched = sandbox.writes.filter(
-        (pattern) => ![...writes, ...rivals, ...callbacks].some(({ patterns }) => patterns.includes(pattern)),
-      );
-      if (unmatched.length > 0) throwUsageError(whyUnmatched(unmatched, journey));
-      assessment = await runExperiments(
-        options,
-        { project: session.project.name, stores, gates, services, journey },
-        { writes, rivals, callbacks },
-        sandbox.faults,
-      );
-      // Traffic needs the records of all writes. It reports a project that does not work by itself.
-      if (options.faults.length > 0 && !signal.aborted)
-        await services
-          .awaitRunning()
-          .then(() => stores.restore(lastState))
-          .catch(() => undefined);
-    } finally {
-      await gates.close();
-      releaseLock();
+  /**
+   * Throws `bad-usage` before `sandbox.prepare` or if a pattern names no write, `sandbox-refused` for a request to this
+   * machine, and as `runResilience` does.
+   */
+  async run(given: SandboxOptions): Promise<ResilienceReport> {
+    const { client, signal } = given;
+    const [tracked, copy] = [this.#tracked, this.#dependencies.copy()];
+    if (tracked === null || copy === null) return throwUsageError('the sandbox has not been prepared');
+    const snapshot = await client.call('cluster.picture', undefined);
+    refuseHostRequests(given, snapshot);
+    const releaseLock = lockForRun(snapshot);
+    const { assessment, writes } = await this.#experiment({ ...given, notes: copy.notes }, tracked, copy).finally(() =>
+      tracked.gates.close().finally(releaseLock),
+    );
+    // What only `--read` shows is in no row, so its writes also get their own faults under traffic.
+    const options = {
+      ...given,
+      faults: assessment === null || given.reads?.length ? allFaultsOf(given) : given.faults,
+    };
+    if (assessment === null) {
+      signal.throwIfAborted();
+      const limit = writes.length > CHOSEN_MAX ? [message('resilience.write.no-store', { count: CHOSEN_MAX })] : [];
+      const notes = [...copy.notes, ...copy.blocked.notes, ...openingNotesOf(tracked), ...limit];
+      return this.#runTraffic({ ...options, notes }, null, writes);
     }
     const traffic =
       options.faults.length === 0 || signal.aborted ? null : await this.#underTraffic(options, assessment, writes);
     return assessment.report(Date.now(), traffic);
+  }
+
+  /** The assessment is null if there is no write, or no store to restore. */
+  async #experiment(
+    options: SandboxOptions,
+    { stores, gates, journey }: Tracked,
+    { blocked }: CopyAccess,
+  ): Promise<{ assessment: SandboxAssessment | null; writes: LearnedWrite[] }> {
+    const { client, signal, sandbox } = options;
+    const { learning } = this.#dependencies;
+    const session = this.#dependencies.session();
+    const { requests } = await learning.endCapture();
+    learning.onCaptured = null;
+    await awaitReady(client, signal);
+    await gates.refresh();
+    const services = new Services({ session, gates, client, signal });
+    const storingReads = requests.flatMap((one) => (one.isWrite && one.label.startsWith('GET ') ? one.label : []));
+    const named = await namedWrites(options, sandbox.writes, journey);
+    const writes = [...writesOf(journey, sandbox.writes, storingReads), ...named];
+    const lastState = await journey.end();
+    const isNew = ({ label }: LearnedWrite): boolean => writes.every((one) => one.label !== label);
+    const rivals = possibleRivalsIn(journey, sandbox.writes).filter(isNew);
+    const callbacks = possibleCallbacksIn(journey, sandbox.writes).filter(isNew);
+    const unmatched = sandbox.writes.filter(
+      (pattern) => ![...writes, ...rivals, ...callbacks].some(({ patterns }) => patterns.includes(pattern)),
+    );
+    if (unmatched.length > 0) throwUsageError(whyUnmatched(unmatched, journey));
+    const hasWork = stores.stores.length > 0 && writes.length + rivals.length + callbacks.length > 0;
+    if (!hasWork && allFaultsOf(options).length > 0) return { assessment: null, writes };
+    const assessment = await runExperiments(
+      options,
+      { project: session.project.name, stores, gates, services, journey, blocked },
+      { writes, rivals, callbacks },
+      sandbox.faults,
+    );
+    // Traffic needs the records of all writes. It reports a project that does not work by itself.
+    if ((options.faults.length > 0 || options.reads?.length) && !signal.aborted)
+      await services
+        .awaitRunning()
+        .then(() => stores.restore(lastState))
+        .catch(() => undefined);
+    return { assessment, writes };
+  }
+
+  async #runTraffic(
+    options: SandboxOptions,
+    experiments: Experiments | null,
+    writes: readonly LearnedWrite[],
+  ): Promise<ResilienceReport> {
+    const { learning, runUnderTraffic } = this.#dependencies;
+    const { onProgress, usesLearned } = options;
+    const labels = writes.map(({ template, expires, reason }) =>
+      template && !expires && !reason ? learning.labelOf(template.noted.captured) : undefined,
+    );
+    this.isChoosing = usesLearned === true;
+    if (usesLearned) await chooseTraffic(options, experiments, labels).finally(() => (this.isChoosing = false));
+    return runUnderTraffic({
+      ...options,
+      learned: usesLearned ? learning.workload() : null,
+      onProgress: ({ warnings = [], ...progress }) =>
+        onProgress({ ...progress, warnings: warnings.filter((one) => !isAboutLeftWrites(one)) }),
+    });
   }
 
   /** Null if it could not begin. Its events are held back until then, so that the recording has none of them. */
@@ -135,38 +195,27 @@ export class SandboxService {
     assessment: SandboxAssessment,
     writes: readonly LearnedWrite[],
   ): Promise<ResilienceReport | null> {
-    const { learning, runUnderTraffic } = this.#dependencies;
     const { signal, onEvents, onProgress } = options;
     const record = (event: RecordedEvent): void => (assessment.add(event), onEvents?.([event]));
     // An expiring signature would fail from some moment on, as if the project had not recovered.
     const expiring = writes.flatMap(({ label, expires, reason }) => (expires && !reason ? label : []));
-    const labels = writes.map(({ template, expires }) =>
-      template && !expires ? learning.labelOf(template.noted.captured) : undefined,
-    );
     const unsent = message('resilience.write.expiring', { names: expiring.join(', ') });
     if (expiring.length > 0) record({ type: 'note', atMs: Date.now(), note: unsent });
     let held: RecordedEvent[] | null = [];
     try {
       onProgress({ step: 'watching', trial: null, done: 0, of: 0, leftMs: 0, report: assessment.report(Date.now()) });
-      this.isChoosing = options.usesLearned === true;
-      if (options.usesLearned)
-        await chooseTraffic(options, assessment.experiments, labels).finally(() => (this.isChoosing = false));
-      return await runUnderTraffic({
+      const holding: SandboxOptions = {
         ...options,
-        learned: options.usesLearned ? learning.workload() : null,
         onEvents(events) {
           held?.push(...events);
           if (held !== null && !events.some(({ type }) => type === 'observed')) return;
           onEvents?.(held ?? events);
           held = null;
         },
-        onProgress: ({ warnings = [], ...progress }) =>
-          onProgress({
-            ...progress,
-            warnings: warnings.filter((one) => !isAboutLeftWrites(one)),
-            report: assessment.report(Date.now(), progress.report ?? null),
-          }),
-      });
+        onProgress: (progress) =>
+          onProgress({ ...progress, report: assessment.report(Date.now(), progress.report ?? null) }),
+      };
+      return await this.#runTraffic(holding, assessment.experiments, writes);
     } catch (error) {
       if (held === null && !(signal.aborted || (error instanceof OrreryError && error.code === 'no-traffic')))
         throw error;

@@ -11,8 +11,6 @@ const RESPAWN_MS = 10_000;
 const START_TIMEOUT_MS = 120_000;
 
 export class Services {
-  /** Whether the application runs on this machine, so that its calls to the project come from outside. */
-  isOnHost = false;
   /** The exits that Orrery did not ask for. */
   readonly exits: { service: string }[] = [];
   /** Set when a service has started anew. It may listen before it works. */

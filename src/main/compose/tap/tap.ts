@@ -46,6 +46,8 @@ export interface Tap {
   heal(id: string): Promise<void>;
   /** Tests whether the kernel supports network faults. Resolves to null if it does, and otherwise to the reason. */
   probe(): Promise<string | null>;
+  /** Makes the calls of a container in internal networks visible, by a default route through one of these addresses. */
+  route(nextHops: readonly string[]): Promise<void>;
   /** Whether the container accepts TCP connections now. A report may be a second old. */
   isListening(): Promise<boolean>;
   /** Counts the fault rules that are actually installed in the kernel. */
@@ -151,6 +153,10 @@ class AttachedTap implements Tap {
 
   async probe(): Promise<string | null> {
     return (await this.#send({ type: 'probe' })).refusal;
+  }
+
+  async route(nextHops: readonly string[]): Promise<void> {
+    await this.#send({ type: 'route', nextHops });
   }
 
   async isListening(): Promise<boolean> {

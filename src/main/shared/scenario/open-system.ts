@@ -5,7 +5,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { OrreryError } from '#protocol/errors.ts';
 import type { Client, OpenProjectInput } from '#contract/contract.ts';
 import { type ClusterSnapshot, isDown } from '#core/shared/state/cluster-snapshot.ts';
-import { serviceAddressProblem } from '#core/shared/input/request-targets.ts';
+import { isPublishedAt, serviceAddressProblem } from '#core/shared/input/request-targets.ts';
 import { containerRouteOf, nodeNamed } from '#core/shared/guarantees/container-route.ts';
 import type { GuaranteeProtocol } from '#core/shared/guarantees/target-address.ts';
 import { asLocalhost, parseAddress, remoteHostOf } from '#core/shared/load/remote-host.ts';
@@ -114,7 +114,17 @@ export function resolveUrl(snapshot: ClusterSnapshot, address: string, allowed: 
   const url = findUrl(snapshot, address);
   const host = URL.canParse(url) ? remoteHostOf(url) : null;
   if (host !== null) requireAllowedHosts([host], allowed);
-  return url;
+  return host === null ? onCopy(url, snapshot) : url;
+}
+
+/** While a copy is open, a local URL with the original's port must not reach the original. */
+function onCopy(address: string, { nodes }: ClusterSnapshot): string {
+  const url = URL.parse(address);
+  const port = Number(url?.port || (url?.protocol === 'https:' ? 443 : 80));
+  const relayed = nodes.flatMap(({ service }) => service?.ports ?? []).find(({ original }) => original === port);
+  if (url === null || relayed === undefined) return address;
+  url.port = String(relayed.host);
+  return url.href;
 }
 
 /**
@@ -155,7 +165,7 @@ function findUrl({ endpoints, nodes, project }: ClusterSnapshot, address: string
   const ports = node?.service?.ports ?? [];
   // Also accept the published host port, which users know from their browser.
   const published =
-    ports.find(({ container }) => container === Number(port)) ?? ports.find(({ host }) => host === Number(port));
+    ports.find(({ container }) => container === Number(port)) ?? ports.find((one) => isPublishedAt(one, Number(port)));
   if (published !== undefined) return `${scheme ?? 'http'}://${credentials}127.0.0.1:${published.host}${urlPath}`;
   // No published port matches. If the address names a service, throw the reason why it is unusable. Otherwise treat it
   // as a plain URL or host.

@@ -24,6 +24,21 @@ export const coverageTexts: Record<ResilienceMessage['text'], Text> = {
     'elle utilise {service}, dont l’état ne peut pas être restauré',
     'usa {service}, cuyo estado no se puede restaurar',
   ],
+  'resilience.write.untested.blocked': [
+    'it calls {hosts}, which a copy cannot reach. Run a test double in the project, or use --allow-outside',
+    'elle appelle {hosts}, qu’une copie ne peut pas joindre. Ajoutez un simulateur au projet, ou utilisez --allow-outside',
+    'llama a {hosts}, al que una copia no puede llegar. Añada un simulador al proyecto, o use --allow-outside',
+  ],
+  'resilience.write.no-store': [
+    'The project has no store that Orrery can restore, so at most {count} writes are tested, and only under traffic',
+    'Le projet n’a aucune base qu’Orrery peut restaurer : au plus {count} écritures sont testées, et seulement sous trafic',
+    'El proyecto no tiene ningún almacén que Orrery pueda restaurar, así que se prueban como máximo {count} escrituras, y solo con tráfico',
+  ],
+  'resilience.note.in-place': [
+    'This run tested outages in place. It sent no write, and judged no data',
+    'Cette exécution a testé des pannes sur le projet lui-même. Elle n’a envoyé aucune écriture, ni évalué aucune donnée',
+    'Esta ejecución probó caídas en el propio proyecto. No envió ninguna escritura, ni evaluó ningún dato',
+  ],
   'resilience.write.untested.failed': [
     'without a fault it got {status, select, none {no response} other {status {status}}}',
     'sans panne, elle a reçu {status, select, none {aucune réponse} other {le statut {status}}}',

@@ -2,6 +2,10 @@
 import { FAULT_NAMES, type AnyFault, type FaultName } from '../recording/events.ts';
 import { WRITE_FAULTS, type WriteFault } from '../recording/experiment-events.ts';
 
+/** Whether a fault shows anything without a write. */
+export const isOutage = (fault: AnyFault): fault is FaultName =>
+  fault === 'cut' || !WRITE_FAULTS.includes(fault as WriteFault);
+
 /** `only` names connections or services, which only the run under traffic has. */
 export function sandboxFaults(
   chosen: readonly AnyFault[] = [...FAULT_NAMES, 'pair'],

@@ -6,11 +6,16 @@ import type { ResilienceMessage } from '../message.ts';
 import type { EventOf, RecordedEvent } from '../recording/events.ts';
 import { REPORT_VERSION, type ResilienceReport } from './report.ts';
 
+/** Each part of a run names the hosts that it could not reach. */
+const isBlocked = ({ text }: ResilienceMessage): boolean => text === 'resilience.copy.blocked';
+
 /** Marks a run under traffic as one that tested a copy, whose data is deleted with it. */
 export const onCopy = (report: ResilienceReport): ResilienceReport => ({
   sandbox: { faults: [], experiments: 0 },
   ...report,
-  notes: report.notes.filter((note) => !isAboutLeftWrites(note)),
+  notes: [
+    ...new Map(report.notes.map((note) => [isBlocked(note) ? JSON.stringify(note) : note, note])).values(),
+  ].filter((note) => !isAboutLeftWrites(note)),
 });
 
 /** The part of a run in which a sandbox tries one write at a time. */

@@ -27,13 +27,16 @@ export type ServiceModel = {
   configs?: { source: string; target?: string }[];
   ports?: PortEntry[];
   networks?: Record<string, { aliases?: string[]; ipv4_address?: string } | null>;
+  dns?: string[];
+  dns_search?: string[];
+  restart?: string;
   network_mode?: string;
   extra_hosts?: string[] | Record<string, unknown>;
   links?: string[];
   depends_on?: Record<string, { required?: boolean }>;
   healthcheck?: { test?: string[]; disable?: boolean; start_period?: string; start_interval?: string };
   scale?: number;
-  deploy?: { replicas?: number };
+  deploy?: { replicas?: number; restart_policy?: { condition?: string; max_attempts?: number } | undefined };
   logging?: { driver?: string };
   pid?: string;
   ipc?: string;
@@ -46,14 +49,7 @@ export type ServiceModel = {
   develop?: unknown;
 };
 
-export type NetworkModel = {
-  name?: string;
-  external?: boolean;
-  driver?: string;
-  driver_opts?: Record<string, string>;
-  labels?: Record<string, string>;
-  ipam?: { config?: { subnet?: string }[] };
-};
+export type NetworkModel = { name?: string; external?: boolean; ipam?: { config?: { subnet?: string }[] } };
 export type VolumeModel = { name?: string; external?: boolean; driver?: string; driver_opts?: Record<string, string> };
 
 export type ComposeModel = {

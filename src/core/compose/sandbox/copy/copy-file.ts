@@ -1,13 +1,11 @@
 /** Writes the Compose model of a copy. Pure. */
-import {
-  mapValues,
-  type ComposeModel,
-  type NetworkModel,
-  type ServiceModel,
-  type VolumeEntry,
-} from './compose-model.ts';
+import { PORTS_LABEL, RESTART_LABEL } from '../../../shared/services/container.ts';
+import { publishedAddress } from '../../../shared/services/published-address.ts';
+import { mapValues, type ComposeModel, type ServiceModel, type VolumeEntry } from './compose-model.ts';
 import { copyMounts, type CopyMount, type CopyVolume } from './layout.ts';
-import { isDataEntry, launchOf, portsOf, type CopiedService, type CopyImage, type Original } from './services.ts';
+import { networksOf, withMovedAddresses, type CopyNetwork } from './networks.ts';
+import type { CopyPort } from './ports.ts';
+import { isDataEntry, launchOf, type CopiedService, type CopyImage, type Original } from './services.ts';
 
 export type CopyParts = {
   name: string;
@@ -16,11 +14,18 @@ export type CopyParts = {
   services: readonly CopiedService[];
   images: ReadonlyMap<string, CopyImage>;
   volumes: readonly CopyVolume[];
+  networks: readonly CopyNetwork[];
+  /** `host` is the port at which the relay is reached. */
+  ports: readonly (CopyPort & { host: number })[];
+  /** The relay's address in each network, by its key; empty if the copy may call the outside. */
+  nameServers: ReadonlyMap<string, string>;
   /** The volumes' folders on the engine's machine, for an engine that cannot mount a part of a volume. */
   mountPoints: ReadonlyMap<string, string> | null;
   /** Whether the engine can check a container's health more often while it starts. */
   hasStartInterval?: boolean;
 };
+
+const LEFT_OUT = ['container_name', 'profiles', 'develop', 'ports', 'networks', 'network_mode'];
 
 export function copyFile(original: Original, parts: CopyParts): ComposeModel {
   const services = Object.fromEntries(parts.services.map((one) => [one.name, serviceOf(one, original, parts)]));
@@ -31,46 +36,78 @@ export function copyFile(original: Original, parts: CopyParts): ComposeModel {
     ...original.model,
     name: parts.name,
     services,
-    networks: mapValues(original.model.networks ?? {}, (network) => networkOf(network, original, parts)),
+    networks: Object.fromEntries(parts.networks.map(({ key, name }) => [key, { name, external: true }])),
     volumes: Object.fromEntries(volumes),
   };
 }
 
-/**
- * The copy gets networks of its own, in which the original's names mean nothing. It joins the original's only where a
- * second one cannot exist, or where other containers expect it.
- */
-function networkOf(
-  { name = '', ...network }: NetworkModel,
-  { networks }: Original,
-  { labels }: CopyParts,
-): NetworkModel {
-  const isUnique =
-    network.ipam?.config?.some(({ subnet }) => subnet) || network.driver_opts?.['com.docker.network.bridge.name'];
-  const isJoined = network.external || (isUnique && networks.includes(name));
-  return isJoined ? { name, external: true } : { ...network, labels: { ...network.labels, ...labels } };
+/** In Docker's notation, such as `on-failure:3`. */
+function restartPolicyOf({ restart = 'no', deploy }: ServiceModel): string {
+  const { condition = 'any', max_attempts: attempts } = deploy?.restart_policy ?? {};
+  if (deploy?.restart_policy === undefined) return restart;
+  return { none: 'no', any: 'always' }[condition] ?? [condition, attempts ?? []].flat().join(':');
+}
+
+const portsLabel = ({ name }: CopiedService, { ports }: CopyParts): string =>
+  JSON.stringify(
+    ports
+      .filter(({ service }) => service === name)
+      .map(({ replica, target: container, host, address, original }) => ({
+        replica,
+        container,
+        protocol: 'tcp',
+        host,
+        ...publishedAddress([address === '::' ? '' : address]),
+        ...(original !== null && { original }),
+      })),
+  );
+
+/** The service's place in the copy's networks. Those have no IPv6, and none of the settings of another driver. */
+function networkSettingsOf({ model, containers }: CopiedService, { nameServers }: CopyParts): Partial<ServiceModel> {
+  const aliases = [model.container_name ?? [], ...containers.map(({ name }) => name)].flat();
+  const networks = mapValues(networksOf(model), (endpoint) => ({
+    ...(endpoint?.ipv4_address && { ipv4_address: endpoint.ipv4_address }),
+    aliases: [...new Set([...(endpoint?.aliases ?? []), ...aliases])],
+  }));
+  const [first] = Object.keys(networks);
+  if (first === undefined) return { network_mode: model.network_mode ?? 'none' };
+  const nameServer = nameServers.get(first);
+  // With the host's search domains, the name of a service that is down would look like one outside the project.
+  return { networks, ...(nameServer && { dns: [nameServer], dns_search: ['.'] }) };
 }
 
 function serviceOf(service: CopiedService, { isAsRunning }: Original, parts: CopyParts): ServiceModel {
-  const { build, container_name: containerName, profiles: _, develop: __, logging, ...model } = service.model;
-  const { single, replicas, containers } = service;
+  const { build, logging, ...rest } = service.model;
+  const model: ServiceModel = Object.fromEntries(Object.entries(rest).filter(([key]) => !LEFT_OUT.includes(key)));
+  const { single, replicas } = service;
   const image = parts.images.get(service.name) ?? { name: service.image, base: null };
   const isCopied = (name: string): boolean => parts.services.some((one) => one.name === name.split(':')[0]);
-  const aliases = [...new Set([containerName ?? [], ...containers.map(({ name }) => name)].flat())];
   const healthcheck = healthcheckOf(service, isAsRunning, parts);
-  const hasOwnHostname = !model.network_mode?.includes(':') && model.uts === undefined;
-  return {
+  const hasOwnHostname = !service.model.network_mode?.includes(':') && model.uts === undefined;
+  const { dns, ...network } = networkSettingsOf(service, parts);
+  const settings = {
     ...model,
     ...launchOf(service, image, isAsRunning),
+    ...(healthcheck && { healthcheck }),
+    ...network,
+  };
+  return {
+    ...withMovedAddresses(settings, parts.networks),
+    ...(dns && { dns }),
     image: image.name,
     ...((build || image.name !== model.image) && { pull_policy: 'never' }),
-    labels: { ...model.labels, ...parts.labels },
+    // Docker would also apply its policy after a reboot, when no Orrery is running.
+    restart: 'no',
+    labels: {
+      ...model.labels,
+      ...parts.labels,
+      [RESTART_LABEL]: restartPolicyOf(model),
+      [PORTS_LABEL]: portsLabel(service, parts),
+    },
     scale: replicas,
-    ...(model.deploy && { deploy: { ...model.deploy, replicas } }),
+    ...(model.deploy && { deploy: { ...model.deploy, replicas, restart_policy: undefined } }),
     // RabbitMQ and others find their data by the host name.
     ...(single && hasOwnHostname && { hostname: model.hostname ?? single.hostname }),
-    ...(healthcheck && { healthcheck }),
-    ports: portsOf(service, isAsRunning),
     volumes: [
       ...copyMounts(service.mounts, parts.volumes).map((mount) => entryOf(mount, service.model, parts)),
       ...(model.volumes ?? []).filter((entry) => !isDataEntry(entry)),
@@ -78,12 +115,6 @@ function serviceOf(service: CopiedService, { isAsRunning }: Original, parts: Cop
     volumes_from: model.volumes_from?.filter(isCopied) ?? [],
     links: model.links?.filter(isCopied) ?? [],
     depends_on: Object.fromEntries(Object.entries(model.depends_on ?? {}).filter(([name]) => isCopied(name))),
-    ...(model.networks && {
-      networks: mapValues(model.networks, (one) => ({
-        ...one,
-        aliases: [...new Set([...(one?.aliases ?? []), ...aliases])],
-      })),
-    }),
     // Other drivers send the log to a system outside the project.
     ...(logging && /^(json-file|local|none|)$/.test(logging.driver ?? '') && { logging }),
   };

@@ -4,9 +4,11 @@ import { englishText } from '../../resilience/texts/texts.ts';
 import { modelText, readModel, withServices, type ComposeModel, type ServiceModel } from './compose-model.ts';
 import { buildFile, copyFile } from './copy-file.ts';
 import { copyMounts, sourcesToCopy, type CopyVolume } from './layout.ts';
+import { missingNetworks } from './networks.ts';
+import { copyPorts } from './ports.ts';
 import { planOf } from './plan.ts';
 import { refusalsOf } from './refusals.ts';
-import { copiedServices, launchOf, portsOf, type CopiedService, type Original } from './services.ts';
+import { copiedServices, launchOf, type CopiedService, type Original } from './services.ts';
 
 const container = (service: string, facts: Partial<OriginalContainer> = {}): OriginalContainer => ({
   id: service,
@@ -28,6 +30,9 @@ const container = (service: string, facts: Partial<OriginalContainer> = {}): Ori
   tmpfs: [],
   ports: [],
   addresses: [],
+  endpoints: [],
+  execs: [],
+  startedAt: '',
   dependsOn: [],
   joins: [],
   ...facts,
@@ -40,6 +45,7 @@ const originalOf = (model: Omit<ComposeModel, 'name'>, found: Partial<Original> 
   isAsRunning: false,
   ...found,
 });
+const NO_NETWORKS = { networks: [], ports: [], nameServers: new Map<string, string>() };
 const folder = (source: string, target: string, isWritable = true): DataMount => ({
   kind: 'folder',
   source,
@@ -192,7 +198,7 @@ describe('refusals', () => {
   });
 });
 
-test('the plan names what a stop loses, and refuses a small disk', () => {
+test('the plan names what the copy lacks and a stop loses, and refuses a small disk', () => {
   const redis = (name: string, ...command: string[]) => container(name, { command: ['redis-server', ...command] });
   const containers = [
     redis('cache', '--save', ''),
@@ -200,14 +206,30 @@ test('the plan names what a stop loses, and refuses a small disk', () => {
     redis('plain'),
     container('db', { tmpfs: ['/data'] }),
   ];
-  const processes = new Map(['cache', 'queue', 'plain'].map((id) => [id, ['redis-server *:6379']]));
-  const plan = (freeBytes: number) =>
-    planOf(originalOf({ services: {} }, { containers }), [], { bytes: 1e9, freeBytes, processes, refusals: [] });
+  const processes = new Map([
+    ...['cache', 'queue', 'plain'].map((id) => [id, { commandLines: ['redis-server *:6379'], execs: [] }] as const),
+    ['db', { commandLines: [], execs: ['artisan'] }] as const,
+  ] as [string, { commandLines: readonly string[]; execs: readonly string[] }][]);
+  const plan = (freeBytes: number, canFreeze = true) =>
+    planOf(originalOf({ services: {} }, { containers }), [], {
+      bytes: 1e9,
+      freeBytes,
+      canFreeze,
+      processes,
+      refusals: [],
+    });
   expect(plan(2e9).notes.map(englishText)).toEqual([
-    'shop is stopped while its copy runs, and is started again afterwards: cache, db, plain, queue',
-    'cache has no persistence, so the stop loses its data',
-    'The stop empties the tmpfs of db: /data',
+    'shop is paused while its data is copied, and while Orrery learns requests at its ports: cache, db, plain, queue',
+    'The copy of cache starts without what Redis has only in memory',
+    'The copy of db starts with an empty tmpfs at /data',
+    'The copy of db starts without artisan, which was started with exec. Its work is not tested',
     'The copy of shop takes 1.00 GB, and is deleted afterwards',
+  ]);
+  expect(plan(2e9).losses).toEqual([]);
+  expect(plan(2e9, false).losses.map(englishText)).toEqual([
+    'Stopping cache loses what Redis has only in memory',
+    'Stopping db empties its tmpfs at /data',
+    'Stopping db ends artisan, which was started with exec',
   ]);
   expect(plan(2e9).refusals).toEqual([]);
   expect(plan(1.1e9).refusals.map(englishText)).toEqual([
@@ -232,20 +254,37 @@ test('the copy runs what runs, or after an update what the file says, even on a 
   });
 });
 
-test('the copy takes the ports that the original has', () => {
-  const has = (target: number, published: string) => ({ target, protocol: 'tcp', published, isRandom: false });
+test('the copy is known by the ports that the original has', () => {
+  const has = (target: number, published: string) => ({
+    target,
+    protocol: 'tcp',
+    published,
+    address: '',
+    isRandom: false,
+  });
   const service = only(
     { ports: [{ target: 80 }, { target: 81, published: '8001' }] },
     container('web', { ports: [has(80, '32770'), has(81, '9001')] }),
   );
-  expect(portsOf(service, true).map(({ published }) => published)).toEqual(['32770', '9001']);
-  expect(portsOf(service, false).map(({ published }) => published)).toEqual(['32770', '8001']);
+  const originals = (isAsRunning: boolean) => copyPorts('copy', [service], isAsRunning).map(({ original }) => original);
+  expect([originals(true), originals(false)]).toEqual([
+    [32770, 9001],
+    [32770, 8001],
+  ]);
 });
 
 test('the copy’s health is checked each second while it starts, unless that is its first start', () => {
   const healthcheckOf = (healthcheck: object, state: OriginalContainer['state'], hasStartInterval = true) => {
     const services = [only({ healthcheck }, container('web', { state, healthTest: ['CMD', 'true'] }))];
-    const parts = { name: 'copy', labels: {}, services, images: new Map(), volumes: [], mountPoints: null };
+    const parts = {
+      name: 'copy',
+      labels: {},
+      services,
+      images: new Map(),
+      volumes: [],
+      mountPoints: null,
+      ...NO_NETWORKS,
+    };
     return copyFile(originalOf({ services: {} }), { ...parts, hasStartInterval }).services['web']?.healthcheck;
   };
   expect(healthcheckOf({}, 'exited')).toEqual({ start_period: '30000ms', start_interval: '1s' });
@@ -264,13 +303,66 @@ test('the copy’s file shares no name with the original, and a build overwrites
   };
   const original = originalOf(
     { services: { web }, networks: { default: { name: 'shop_net' } } },
-    { networks: ['shop_net'] },
+    { networks: [{ name: 'shop_net', subnets: [] }] },
   );
-  const parts = { name: 'copy', labels: {}, services: copiedServices(original), volumes: [], mountPoints: null };
+  const parts = {
+    name: 'copy',
+    labels: {},
+    services: copiedServices(original),
+    volumes: [],
+    mountPoints: null,
+    ...NO_NETWORKS,
+  };
   const file = copyFile(original, { ...parts, images: new Map([['web', { name: 'copy/web', base: null }]]) });
   expect(modelText(file)).not.toMatch(/shop|container_name|awslogs|build/);
   expect(file.services['web']?.networks).toEqual({ default: { aliases: ['web'] } });
   expect(JSON.stringify(buildFile(original, parts, new Map([['web', 'copy/web']])).services)).not.toContain('shop');
+});
+
+test('the copy joins no network of the user’s, publishes no port, and has no restart policy of Docker’s', () => {
+  const services: Record<string, ServiceModel> = {
+    api: {
+      restart: 'unless-stopped',
+      ports: [{ target: 80, published: '8000' }],
+      networks: { fixed: null, shared: null },
+      environment: { PRIMARY: '172.30.0.5:6379', OTHER: '172.31.0.5', VERSION: '172.30.0.5.1' },
+    },
+    cache: {
+      networks: { fixed: { ipv4_address: '172.30.0.5' } },
+      deploy: { restart_policy: { condition: 'on-failure', max_attempts: 3 } },
+    },
+    old: { network_mode: 'bridge' },
+  };
+  const fixed = { name: 'shop_fixed', ipam: { config: [{ subnet: '172.30.0.0/24' }] } };
+  const original = originalOf(
+    { services, networks: { fixed, shared: { name: 'proxy', external: true } } },
+    { networks: [{ name: 'taken', subnets: ['10.255.255.0/25'] }] },
+  );
+  const copied = copiedServices(original);
+  const networks = missingNetworks(original, copied, { copy: 'copy', known: [] });
+  const nameServers = new Map([['fixed', '10.255.254.254']]);
+  const parts = { name: 'copy', labels: {}, services: copied, images: new Map(), volumes: [], mountPoints: null };
+  const file = copyFile(original, { ...parts, networks, nameServers, ports: [] });
+  expect(Object.values(file.networks ?? {}).map(({ name }) => name)).toEqual([
+    'copy_fixed',
+    'copy_shared',
+    'copy_docker-bridge',
+  ]);
+  expect(file.services).toMatchObject({
+    api: {
+      restart: 'no',
+      labels: { 'dev.orrery.copy.restart': 'unless-stopped' },
+      dns: ['10.255.254.254'],
+      environment: { PRIMARY: '10.255.254.5:6379', OTHER: '172.31.0.5', VERSION: '172.30.0.5.1' },
+    },
+    cache: {
+      networks: { fixed: { ipv4_address: '10.255.254.5' } },
+      labels: { 'dev.orrery.copy.restart': 'on-failure:3' },
+    },
+    old: { networks: { 'docker-bridge': {} } },
+  });
+  expect(modelText(file)).not.toMatch(/"ports"|network_mode|restart_policy/);
+  expect(missingNetworks(original, copied, { copy: 'copy', known: networks })).toEqual([]);
 });
 
 test('a service of an inactive profile brings the jobs that it requires', () => {

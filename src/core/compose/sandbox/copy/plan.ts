@@ -6,20 +6,26 @@ import { isUp, type CopiedService, type Original } from './services.ts';
 
 export type CopyPlan = {
   project: string;
-  /** The services that are stopped while the copy runs. */
+  /** The running services. They are frozen, or else stopped, while their data is copied and while Orrery learns. */
   stops: string[];
   bytes: number;
-  /** What is stopped, lost and copied. */
+  /** What is interrupted and copied, and what the copy lacks. */
   notes: ResilienceMessage[];
+  /** What a stop would lose, on an engine that cannot freeze the project. It needs the user's consent. */
+  losses: ResilienceMessage[];
   /** Why the project cannot be copied; empty if it can. */
   refusals: ResilienceMessage[];
 };
 
+/** The command lines of a running container's processes, and the programs that were started in it with `exec`. */
+export type Processes = { commandLines: readonly string[]; execs: readonly string[] };
+
 export type Measurements = {
   bytes: number;
   freeBytes: number;
-  /** The command lines of each running container's processes, by its id. */
-  processes: ReadonlyMap<string, readonly string[]>;
+  canFreeze: boolean;
+  /** By the container's id. */
+  processes: ReadonlyMap<string, Processes>;
   refusals: ResilienceMessage[];
 };
 
@@ -28,52 +34,60 @@ const SPARE_BYTES = 256e6;
 const SPARE_RATIO = 0.1;
 
 export function planOf(original: Original, services: readonly CopiedService[], measured: Measurements): CopyPlan {
-  const { bytes, freeBytes, processes } = measured;
+  const { bytes, freeBytes, canFreeze, processes } = measured;
   const project = original.model.name;
   const running = original.containers.filter(isUp);
   const stops = [...new Set(running.map(({ service }) => service))].sort();
   const neededBytes = Math.round(bytes * (1 + SPARE_RATIO) + SPARE_BYTES);
   const disk = { needed: formatBytes(neededBytes), free: formatBytes(freeBytes) };
+  const unsaved = running.flatMap((one) => unsavedIn(one, original, processes.get(one.id)));
+  const interruption = canFreeze ? 'resilience.copy.freezes' : 'resilience.copy.stops';
   const notes = [
-    ...(stops.length > 0 ? [message('resilience.copy.stops', { project, names: stops.join(', ') })] : []),
-    ...running.flatMap((container) => lossesOf(container, original, processes.get(container.id) ?? [])),
+    ...(stops.length > 0 ? [message(interruption, { project, names: stops.join(', ') })] : []),
+    ...running.flatMap(({ service, ports }) =>
+      ports.flatMap(({ isRandom, published: port }) =>
+        isRandom ? message('resilience.copy.loses-port', { service, port }) : [],
+      ),
+    ),
+    ...unsaved.map((values) => message('resilience.copy.lacks', values)),
     ...services
       .filter(({ single, containers }) => single === null && containers.length > 0)
       .map(({ name }) => message('resilience.copy.replicas', { service: name })),
     message('resilience.copy.size', { project, size: formatBytes(bytes) }),
   ];
   const refusals = [...measured.refusals, ...(neededBytes > freeBytes ? [message('resilience.copy.disk', disk)] : [])];
-  return { project, stops, bytes, notes: distinct(notes), refusals: distinct(refusals) };
+  const losses = canFreeze ? [] : unsaved.map((values) => message('resilience.copy.loses', values));
+  return { project, stops, bytes, notes: distinct(notes), losses: distinct(losses), refusals: distinct(refusals) };
 }
 
 const distinct = (messages: readonly ResilienceMessage[]): ResilienceMessage[] => [
   ...new Map(messages.map((one) => [JSON.stringify(one), one])).values(),
 ];
 
-function lossesOf(
-  container: OriginalContainer,
-  { volumes }: Original,
-  processes: readonly string[],
-): ResilienceMessage[] {
-  const { service, mounts, tmpfs, ports } = container;
+/** Something of a container that is in no file. `what` names the folders or programs. */
+type Unsaved = { service: string; kind: 'tmpfs' | 'memory' | 'exec'; what: string };
+
+function unsavedIn(container: OriginalContainer, { volumes }: Original, processes?: Processes): Unsaved[] {
+  const { service, mounts, tmpfs } = container;
   const inMemory = mounts.filter(({ source }) => volumes.some(({ name, isInMemory }) => isInMemory && name === source));
-  const folders = [...tmpfs, ...inMemory.map(({ target }) => target)].join(', ');
-  const memory = memoryLoss(container, processes);
-  return [
-    ...(folders === '' ? [] : [message('resilience.copy.loses-tmpfs', { service, folders })]),
-    ...(memory === null ? [] : [message(`resilience.copy.${memory}`, { service })]),
-    ...ports
-      .filter(({ isRandom }) => isRandom)
-      .map(({ published }) => message('resilience.copy.loses-port', { service, port: published })),
-  ];
+  const lists = {
+    tmpfs: [...tmpfs, ...inMemory.map(({ target }) => target)],
+    memory: inMemoryStoresOf(container, processes?.commandLines ?? []),
+    exec: processes?.execs ?? [],
+  };
+  return (['tmpfs', 'memory', 'exec'] as const).flatMap((kind) =>
+    lists[kind].length === 0 ? [] : { service, kind, what: [...new Set(lists[kind])].join(', ') },
+  );
 }
 
-/** Redis saves its data at a stop, unless it was configured without snapshots and without an append-only file. */
-function memoryLoss({ entrypoint, command }: OriginalContainer, processes: readonly string[]): string | null {
-  if (processes.some((line) => /^(\S*\/)?memcached\b/.test(line))) return 'loses-memory';
-  if (!processes.some((line) => /^(\S*\/)?(redis|valkey)-server\b/.test(line))) return null;
+const IN_MEMORY_STORE = /(?:^|[\s/])(memcached|localstack|(?:vault|bao)(?= server .*-dev\b))\b/;
+
+export const isRedis = (commandLine: string): boolean =>
+  /^(\S*\/)?(redis|valkey)-server\b(?!.*sentinel)/.test(commandLine);
+
+/** Redis keeps a snapshot by default. Its options or a configuration file may turn that off. */
+function inMemoryStoresOf({ entrypoint, command }: OriginalContainer, commandLines: readonly string[]): string[] {
   const line = [...entrypoint, ...command].map((word) => word || '""').join(' ');
-  if (/--appendonly ["']?yes/.test(line)) return null;
-  if (/--save( ""| ''| --|$)/.test(line)) return 'loses-memory';
-  return /\.conf\b/.test(line) ? 'may-lose-memory' : null;
+  const mayNotSave = /--save( ""| ''| --|$)|\.conf\b/.test(line) && !/--appendonly ["']?yes/.test(line);
+  return commandLines.flatMap((one) => IN_MEMORY_STORE.exec(one)?.[1] ?? (isRedis(one) && mayNotSave ? 'Redis' : []));
 }

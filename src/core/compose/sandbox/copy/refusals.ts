@@ -1,9 +1,12 @@
 /** Finds what a copy cannot isolate from the original or from the world. Pure. */
+import { OrreryError } from '#protocol/errors.ts';
+import { translator } from '../../../shared/texts.ts';
 import type { DataMount } from '../../../shared/services/original.ts';
 import { message, type ResilienceMessage } from '../../resilience/message.ts';
 import type { ServiceModel } from './compose-model.ts';
 import { isHarmlessDevice } from './layout.ts';
-import { isUp, type CopiedService, type Original } from './services.ts';
+import { isUp, namesOf, type CopiedService, type Original } from './services.ts';
+import { copyTexts } from './texts.ts';
 
 /** The default ports of databases and brokers, also behind the poolers of hosting providers. */
 const STORE_PORTS = new Set([
@@ -27,6 +30,13 @@ const SOCKET_FOLDER = /^(\/var)?\/run(\/(?!media\/|desktop\/|secrets\/)|$)|^\/+\
 const SYSTEM_FOLDER = /^\/($|(proc|sys|dev|var\/lib\/(docker|containers))(\/|$))/;
 
 export const isStorePort = (port: number): boolean => STORE_PORTS.has(port);
+
+const english = translator<ResilienceMessage['text']>(copyTexts, 'en');
+
+export function sandboxRefusal(project: string, refusals: readonly ResilienceMessage[]): OrreryError {
+  const reason = [...new Set(refusals.map(({ text, values }) => english(text, values)))].join('. ');
+  return new OrreryError('sandbox-refused', { project, reason });
+}
 
 export function refusalsOf(original: Original, services: readonly CopiedService[]): ResilienceMessage[] {
   return [
@@ -114,16 +124,4 @@ function hostedStores(service: CopiedService, all: readonly CopiedService[], ori
       ? []
       : message('resilience.copy.hosted-variable', { service: service.name, host, variable });
   });
-}
-
-function namesOf({ name, model, containers }: CopiedService): string[] {
-  const endpoints = Object.values(model.networks ?? {});
-  return [
-    name,
-    model.container_name ?? [],
-    model.hostname ?? [],
-    ...containers.map((container) => container.name),
-    ...(model.links ?? []).map((link) => link.split(':').at(-1) ?? []),
-    ...endpoints.flatMap((endpoint) => [...(endpoint?.aliases ?? []), endpoint?.ipv4_address ?? []]),
-  ].flat();
 }

@@ -1,7 +1,13 @@
 /** Decides which services a copy runs, and with which image, settings and data. Pure. */
-import type { DataMount, ImageFacts, OriginalContainer, VolumeFacts } from '../../../shared/services/original.ts';
+import type {
+  DataMount,
+  ImageFacts,
+  NetworkFacts,
+  OriginalContainer,
+  VolumeFacts,
+} from '../../../shared/services/original.ts';
 import type { SourceRoots } from '../../resilience/logs/frames.ts';
-import type { ComposeModel, PortEntry, ServiceModel, VolumeEntry } from './compose-model.ts';
+import type { ComposeModel, ServiceModel, VolumeEntry } from './compose-model.ts';
 
 /** A project as it was found. */
 export type Original = {
@@ -9,8 +15,7 @@ export type Original = {
   model: ComposeModel;
   containers: OriginalContainer[];
   volumes: VolumeFacts[];
-  /** The names of the engine's networks. */
-  networks: string[];
+  networks: NetworkFacts[];
   /** Whether the copy runs what runs now. Otherwise it runs what `up` would make of the files. */
   isAsRunning: boolean;
 };
@@ -115,25 +120,17 @@ export function launchOf(
   };
 }
 
-/** The copy takes the host ports that the original has, also those that Docker chose. */
-export function portsOf({ model, single }: CopiedService, isAsRunning: boolean): PortEntry[] {
-  const free = [...(single?.ports ?? [])];
-  const take = ({ target, protocol = 'tcp' }: PortEntry, published?: string): string | undefined => {
-    const at = free.findIndex(
-      (one) => one.target === target && one.protocol === protocol && (published ?? one.published) === one.published,
-    );
-    return at < 0 ? undefined : free.splice(at, 1)[0]?.published;
-  };
-  const isFixed = ({ published = '' }: PortEntry): boolean => /^[1-9]\d*$/.test(published);
-  const ports = model.ports ?? [];
-  const kept = ports.filter((port) => isFixed(port) && (take(port, port.published) !== undefined || !isAsRunning));
-  const pinned = ports.map((port) => {
-    const published = kept.includes(port) ? undefined : take(port);
-    return published === undefined ? port : { ...port, published };
-  });
-  // Left over if the original was started with a file that the containers' labels no longer name.
-  const others = free.map(({ target, protocol, published }) => ({ target, protocol, published, host_ip: '127.0.0.1' }));
-  return isAsRunning ? [...pinned, ...others] : pinned;
+/** The names and fixed addresses by which other containers reach a service. */
+export function namesOf({ name, model, containers }: CopiedService): string[] {
+  const endpoints = Object.values(model.networks ?? {});
+  return [
+    name,
+    model.container_name ?? [],
+    model.hostname ?? [],
+    ...containers.map((container) => container.name),
+    ...(model.links ?? []).map((link) => link.split(':').at(-1) ?? []),
+    ...endpoints.flatMap((endpoint) => [...(endpoint?.aliases ?? []), endpoint?.ipv4_address ?? []]),
+  ].flat();
 }
 
 /** Where the host has a service's source files. */

@@ -2,35 +2,50 @@
 import type { Text } from '../../../shared/texts.ts';
 
 export const copyTexts = {
+  'resilience.copy.freezes': [
+    '{project} is paused while its data is copied, and while Orrery learns requests at its ports: {names}',
+    '{project} est mis en pause pendant la copie de ses données, et pendant qu’Orrery apprend les requêtes sur ses ports : {names}',
+    '{project} se pausa mientras se copian sus datos, y mientras Orrery aprende las peticiones en sus puertos: {names}',
+  ],
   'resilience.copy.stops': [
-    '{project} is stopped while its copy runs, and is started again afterwards: {names}',
-    '{project} est arrêté pendant que sa copie tourne, puis relancé : {names}',
-    '{project} se detiene mientras se ejecuta su copia, y después se vuelve a iniciar: {names}',
+    'This runtime cannot pause {project} and free its ports, so it is stopped while its data is copied, and while Orrery learns requests: {names}',
+    'Ce moteur ne peut pas mettre {project} en pause et libérer ses ports : il est arrêté pendant la copie de ses données, et pendant qu’Orrery apprend les requêtes : {names}',
+    'Este motor no puede pausar {project} y liberar sus puertos, así que se detiene mientras se copian sus datos, y mientras Orrery aprende las peticiones: {names}',
   ],
   'resilience.copy.size': [
     'The copy of {project} takes {size}, and is deleted afterwards',
     'La copie de {project} occupe {size}, et sera supprimée ensuite',
     'La copia de {project} ocupa {size}, y después se elimina',
   ],
-  'resilience.copy.loses-tmpfs': [
-    'The stop empties the tmpfs of {service}: {folders}',
-    'L’arrêt vide le tmpfs de {service} : {folders}',
-    'La parada vacía el tmpfs de {service}: {folders}',
+  'resilience.copy.lacks': [
+    'The copy of {service} starts {kind, select, tmpfs {with an empty tmpfs at {what}} memory {without what {what} has only in memory} other {without {what}, which was started with exec. Its work is not tested}}',
+    'La copie de {service} démarre {kind, select, tmpfs {avec un tmpfs vide dans {what}} memory {sans ce que {what} n’a qu’en mémoire} other {sans {what}, lancé avec exec. Son travail n’est pas testé}}',
+    'La copia de {service} se inicia {kind, select, tmpfs {con un tmpfs vacío en {what}} memory {sin lo que {what} solo tiene en memoria} other {sin {what}, que se lanzó con exec. Su trabajo no se prueba}}',
   ],
-  'resilience.copy.loses-memory': [
-    '{service} has no persistence, so the stop loses its data',
-    '{service} n’a pas de persistance : l’arrêt perd ses données',
-    '{service} no tiene persistencia, así que la parada pierde sus datos',
-  ],
-  'resilience.copy.may-lose-memory': [
-    'The stop loses the data of {service} if its configuration file turns persistence off',
-    'L’arrêt perd les données de {service} si son fichier de configuration désactive la persistance',
-    'La parada pierde los datos de {service} si su archivo de configuración desactiva la persistencia',
+  'resilience.copy.loses': [
+    'Stopping {service} {kind, select, tmpfs {empties its tmpfs at {what}} memory {loses what {what} has only in memory} other {ends {what}, which was started with exec}}',
+    'L’arrêt de {service} {kind, select, tmpfs {vide son tmpfs dans {what}} memory {perd ce que {what} n’a qu’en mémoire} other {termine {what}, lancé avec exec}}',
+    'Detener {service} {kind, select, tmpfs {vacía su tmpfs en {what}} memory {pierde lo que {what} solo tiene en memoria} other {termina {what}, que se lanzó con exec}}',
   ],
   'resilience.copy.loses-port': [
-    'Docker chose port {port} for {service}, and may choose another when the original starts again',
-    'Docker a choisi le port {port} pour {service}, et peut en choisir un autre quand l’original redémarre',
-    'Docker eligió el puerto {port} para {service}, y puede elegir otro cuando el original se reinicie',
+    'Docker chose port {port} for {service}, and may choose another when the original gets its ports back',
+    'Docker a choisi le port {port} pour {service}, et peut en choisir un autre quand l’original retrouve ses ports',
+    'Docker eligió el puerto {port} para {service}, y puede elegir otro cuando el original recupere sus puertos',
+  ],
+  'resilience.copy.blocked': [
+    '{service} tried to call {host}, which a copy cannot reach',
+    '{service} a tenté d’appeler {host}, qu’une copie ne peut pas joindre',
+    '{service} intentó llamar a {host}, al que una copia no puede llegar',
+  ],
+  'resilience.copy.moved': [
+    'Another container has taken the address of {name}, so its open connections have ended',
+    'Un autre conteneur a pris l’adresse de {name} : ses connexions ouvertes sont donc terminées',
+    'Otro contenedor ha tomado la dirección de {name}, así que sus conexiones abiertas han terminado',
+  ],
+  'resilience.copy.back': [
+    'The copy is deleted. {project} {how, select, frozen {runs as before: the same containers and volumes, without a restart} stopped {was started again, with the same containers and volumes} other {was not running, and the copy could not write to its data}}',
+    'La copie est supprimée. {project} {how, select, frozen {tourne comme avant : mêmes conteneurs et volumes, sans redémarrage} stopped {a été relancé, avec les mêmes conteneurs et volumes} other {ne tournait pas, et la copie ne pouvait pas écrire dans ses données}}',
+    'La copia se ha eliminado. {project} {how, select, frozen {se ejecuta como antes: los mismos contenedores y volúmenes, sin reinicio} stopped {se volvió a iniciar, con los mismos contenedores y volúmenes} other {no estaba en ejecución, y la copia no podía escribir en sus datos}}',
   ],
   'resilience.copy.replicas': [
     'The replicas of {service} start from their image, without their own files and anonymous volumes',
@@ -77,6 +92,16 @@ export const copyTexts = {
     '{name}, which is not part of the project, can write to the volume {volume}. Stop it first',
     '{name}, qui ne fait pas partie du projet, peut écrire dans le volume {volume}. Arrêtez-le d’abord',
     '{name}, que no forma parte del proyecto, puede escribir en el volumen {volume}. Deténgalo primero',
+  ],
+  'resilience.copy.client': [
+    '{name, select, unknown {Another program} other {{name}}} uses {target}, and its writes would be lost with the copy. Stop it first',
+    '{name, select, unknown {Un autre programme} other {{name}}} utilise {target}, et ses écritures seraient perdues avec la copie. Arrêtez-le d’abord',
+    '{name, select, unknown {Otro programa} other {{name}}} usa {target}, y sus escrituras se perderían con la copia. Deténgalo primero',
+  ],
+  'resilience.copy.host-application': [
+    '{request} goes to a program on this machine, which cannot be copied or kept from the outside. Run it in Compose',
+    '{request} va à un programme de cette machine, qui ne peut être ni copié ni isolé de l’extérieur. Lancez-le dans Compose',
+    '{request} va a un programa de esta máquina, que no se puede copiar ni aislar del exterior. Ejecútelo en Compose',
   ],
   'resilience.copy.hosted-variable': [
     '{service} uses a store at {host} ({variable}), which is outside the project and cannot be copied',

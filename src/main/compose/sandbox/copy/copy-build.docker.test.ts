@@ -43,7 +43,8 @@ test('an update builds the edits for the copy, and leaves the original’s image
     rmSync(root, { recursive: true, force: true });
   });
   const nodes = async () => (await client.call('cluster.picture', undefined)).nodes;
-  const port = async () => (await nodes()).find(({ node }) => node === 'web')?.service?.ports[0]?.host;
+  const port = async (which: 'host' | 'original' = 'host') =>
+    (await nodes()).find(({ node }) => node === 'web')?.service?.ports[0]?.[which];
   const get = async (): Promise<string> =>
     (await fetch(`http://127.0.0.1:${await port()}`, { headers: { connection: 'close' } })).text();
   const original = async (): Promise<string[]> => [
@@ -56,7 +57,7 @@ test('an update builds the edits for the copy, and leaves the original’s image
 
   write('web/main.cjs', server('edited'));
   await client.call('copy.open', { project: { name } });
-  expect([await port(), await get()]).toEqual([firstPort, 'first a#b']);
+  expect([await port('original'), await get()]).toEqual([firstPort, 'first a#b']);
   expect((await nodes()).map(({ node }) => node).sort()).toEqual(['sidecar', 'web', 'worker', 'worker-2']);
   const { changes } = await client.call('projects.open', { name });
   expect(changes?.recreated).toEqual(expect.arrayContaining(['web', 'worker', 'worker-2']));

@@ -3,6 +3,7 @@ import { OrreryError } from '#protocol/errors.ts';
 import type { CopierJob } from '#protocol/copier.ts';
 import { runCopier, type CopierOptions } from '../../../shared/engine/docker/docker-engine-copier.ts';
 import { DockerCopies } from '../../../shared/engine/docker/docker-engine-copies.ts';
+import { DockerNetworks } from '../../../shared/engine/docker/docker-engine-networks.ts';
 import { DockerOriginals } from '../../../shared/engine/docker/docker-engine-originals.ts';
 import type { ContainerEngine } from '../../../shared/engine/engine.ts';
 
@@ -13,10 +14,15 @@ export function copyEngine(engine: ContainerEngine) {
   const { projects: docker, helpers } = engine;
   if (docker === undefined || helpers === undefined)
     throw new OrreryError('engine-unavailable', { reason: `${engine.kind} cannot run Compose projects` });
+  const originals = new DockerOriginals(helpers.client);
   return {
     engine,
     docker,
-    originals: new DockerOriginals(helpers.client),
+    originals,
+    /** A pause needs control groups, and Podman keeps the ports of a container that it has disconnected. */
+    canFreeze: async (): Promise<boolean> =>
+      !(await engine.info()).lacksControlGroups && !(await originals.traits()).isPodman,
+    networks: new DockerNetworks(helpers),
     copies: new DockerCopies(helpers),
     copier: <Job extends CopierJob>(job: Job, options: CopierOptions) => runCopier(helpers, job, options),
   };

@@ -1,7 +1,8 @@
 /**
- * Test entry point: opens a copy, writes to it and closes it, but kills itself at the first progress line that matches.
+ * Test entry point: opens a copy, writes to it at the original's port and closes it, but kills itself at the first progress line that matches.
  * Arguments: data folder, project folder, pattern, and optionally `without-watchdog`. The line `written` follows the write.
  */
+import type { LearningState } from '#contract/learning-schema.ts';
 import { createPanel } from '../../../app/panel/panel.ts';
 import { localClient } from '../../../shared/command-line/panel-client.ts';
 import { HELD } from '../../../shared/faults/pause-lease.ts';
@@ -20,9 +21,9 @@ async function followProgress(): Promise<void> {
 
 followProgress().catch(() => undefined);
 await client.call('copy.open', { project: { path: folder } });
-const { nodes } = await client.call('cluster.picture', undefined);
-const [port] = nodes.flatMap(({ service }) => service?.ports ?? []);
-await fetch(`http://127.0.0.1:${port?.host}/killed`, { method: 'POST' });
+const capture = client.stream('learning.capture', undefined, new AbortController().signal);
+const { value } = await capture[Symbol.asyncIterator]().next();
+await fetch(`${(value as LearningState).addresses[0]}/killed`, { method: 'POST' });
 reach('written');
 await client.call('copy.close', undefined);
 process.exit();

@@ -1,17 +1,18 @@
-/** Puts a disposable copy in a project's place, as the open project, and takes it away again. */
+/** Makes a disposable copy of a project the open project, and takes it away again. */
 import { randomUUID } from 'node:crypto';
-import { OrreryError } from '#protocol/errors.ts';
+import { OrreryError, toOrreryError } from '#protocol/errors.ts';
 import type { HandlersOf } from '#contract/contract.ts';
 import type { CopyRequest, OpenedCopy } from '#contract/copy-schema.ts';
 import { isEdit, isWithin, type MountScan } from '#core/compose/project/update.ts';
 import { message, type ResilienceMessage } from '#core/compose/resilience/message.ts';
-import { isStorePort } from '#core/compose/sandbox/copy/refusals.ts';
+import { sandboxRefusal } from '#core/compose/sandbox/copy/refusals.ts';
 import { sourceRootsOf } from '#core/compose/sandbox/copy/services.ts';
-import { copyTexts } from '#core/compose/sandbox/copy/texts.ts';
-import { translator } from '#core/shared/texts.ts';
+import { englishText } from '#core/compose/resilience/texts/texts.ts';
+import { settleAll } from '../../../shared/engine/concurrency.ts';
 import type { LeaseHolder } from '../../../shared/faults/pause-lease.ts';
 import { lockForRun } from '../../../shared/store/project-lock.ts';
-import { insideAddresses, membersOf } from '../../outside/members.ts';
+import { BlockedCalls } from '../../outside/blocked-calls.ts';
+import { membersOf } from '../../outside/members.ts';
 import type { OutsideGuard } from '../../outside/outside-guard.ts';
 import { withContainerLogs } from '../../project/failure-logs.ts';
 import type { OpenCopy, OpenProject } from '../../project/open-project.ts';
@@ -28,15 +29,49 @@ export type CopyServices = { projects: Projects; guard: OutsideGuard; leases: Le
 /** A copy that is opened right after its plan was printed is not measured again. */
 const PLAN_FRESH_MS = 1_000;
 
-const english = translator<ResilienceMessage['text']>(copyTexts, 'en');
+const keyOf = ({ project, update = false }: CopyRequest): string => JSON.stringify([project, update]);
 
 function refuse(project: string, refusals: readonly ResilienceMessage[]): void {
-  const reason = [...new Set(refusals.map(({ text, values }) => english(text, values)))].join('. ');
-  if (reason !== '') throw new OrreryError('sandbox-refused', { project, reason });
+  if (refusals.length > 0) throw sandboxRefusal(project, refusals);
+}
+
+/** What the tests of the open copy need of it. */
+export type CopyAccess = {
+  /** What the copy lacks, for the report. */
+  notes: ResilienceMessage[];
+  blocked: BlockedCalls;
+  /** See `Gateway`. */
+  openGateway(hasCommand: boolean, signal: AbortSignal): Promise<AbortSignal>;
+  closeGateway(): Promise<void>;
+};
+
+/** The original's volumes that have a copy. */
+const volumesOf = ({ sources }: Survey): string[] =>
+  sources.flatMap(({ kind, source, content }) => (kind === 'volume' && content !== 'missing' ? source : []));
+
+/** The original is suspended only while it is read. After a failure, the removal of the copy resumes it. */
+async function fillFromOriginal(copy: ProjectCopy, survey: Survey, signal: AbortSignal): Promise<void> {
+  await copy.original.saveKeys(survey.keyStores, signal);
+  await copy.original.suspend('files', volumesOf(survey));
+  signal.throwIfAborted();
+  await copy.fill(survey, signal);
+  await settleAll([copy.original.resume(), copy.create(survey, signal)]);
+}
+
+/** A service that downloads something at its start fails in a copy, with an error that does not say why. */
+function withBlockedHosts(failure: unknown, { networks }: ProjectCopy): unknown {
+  const { code, details } = toOrreryError(failure);
+  const hosts = [...new Set([...networks.lookups.keys()].map((key) => key.split(' ')[1]))].join(', ');
+  if (code !== 'compose-failed' || hosts === '') return failure;
+  const reason = `${String(details['reason'])}; the copy could not reach ${hosts}, which --allow-outside would allow`;
+  return new OrreryError(code, { ...details, reason });
 }
 
 export class CopyService {
+  /** Null unless a copy is open. */
+  access: CopyAccess | null = null;
   readonly #services: CopyServices;
+  #copy: ProjectCopy | null = null;
   #opening: { cancel: AbortController; done: Promise<unknown> } | null = null;
   #planned: { request: string; survey: Survey; stale: AbortSignal } | null = null;
 
@@ -50,7 +85,7 @@ export class CopyService {
       'copy.plan': async (request, context) => {
         const signal = context?.signal ?? new AbortController().signal;
         const survey = await this.#survey(request, await this.#context(), signal);
-        this.#planned = { request: JSON.stringify(request), survey, stale: AbortSignal.timeout(PLAN_FRESH_MS) };
+        this.#planned = { request: keyOf(request), survey, stale: AbortSignal.timeout(PLAN_FRESH_MS) };
         return survey.plan;
       },
       'copy.open': async (request, context) => {
@@ -66,7 +101,9 @@ export class CopyService {
         this.#opening?.cancel.abort();
         await this.#opening?.done;
         await projects.closeCopy();
-        return null;
+        const copy = this.#copy;
+        this.#copy = null;
+        return copy?.original.outcome() ?? [];
       },
     };
   }
@@ -90,10 +127,15 @@ export class CopyService {
     const { target } = context;
     const planned = this.#planned;
     this.#planned = null;
-    const isPlanned = planned?.request === JSON.stringify(request) && !planned.stale.aborted;
+    const isPlanned = planned?.request === keyOf(request) && !planned.stale.aborted;
     const survey = isPlanned ? planned.survey : await this.#survey(request, context, signal);
     const { plan, place } = survey;
     refuse(plan.project, plan.refusals);
+    if (plan.losses.length > 0 && !request.acceptsLoss)
+      throw new OrreryError('stop-not-accepted', {
+        project: plan.project,
+        losses: plan.losses.map(englishText).join('. '),
+      });
     // Closing the project applies to the original, so the copy carries the state in which that was found.
     const info = { name: plan.project, folder: place.folder, before: projects.session?.project.before ?? 'running' };
     if ((projects.session?.project.name ?? info.name) !== info.name) throw new OrreryError('project-open');
@@ -103,7 +145,7 @@ export class CopyService {
       engine: { name: target.engine.kind, title: (await target.engine.info()).title },
       run: randomUUID(),
     })();
-    const copy = new ProjectCopy(plan.project, context);
+    const copy = new ProjectCopy(plan.project, context, request.allowsOutside === true);
     const block = new AsyncDisposableStack();
     const openCopy: OpenCopy = {
       place,
@@ -111,54 +153,54 @@ export class CopyService {
       original: null,
       sourceRoots: (service) => sourceRootsOf(survey.services.find(({ name }) => name === service)),
       applyEdits: (session, aborted) => this.#applyEdits({ request, copy, context, first: survey }, session, aborted),
-      kill: () => copy.kill().then(() => block.disposeAsync()),
+      kill: async () => {
+        this.access = null;
+        await copy.kill();
+        await block.disposeAsync();
+      },
       remove: () => copy.remove(),
     };
     try {
       await copy.claim();
       await copy.build(survey, signal);
+      await copy.networks.create(survey);
       signal.throwIfAborted();
       openCopy.original = await projects.suspend();
-      await copy.stopOriginal(survey);
-      signal.throwIfAborted();
-      await copy.fill(survey, signal);
-      await copy.create(survey, signal);
+      await fillFromOriginal(copy, survey, signal);
       const open = await projects.attachCopy({ ...info, copy: copy.name }, copy.runTarget.place, openCopy);
-      await this.#start(open, survey, block, signal);
+      await this.#start(open, { copy, survey, block }, signal);
+      this.#copy = copy;
       return { plan, script: await copy.scripts(survey) };
     } catch (cause) {
       const error = signal.aborted
         ? new OrreryError('compose-cancelled')
-        : await withContainerLogs(cause, target.docker, copy.name);
+        : withBlockedHosts(await withContainerLogs(cause, target.docker, copy.name), copy);
       await projects.closeCopy(openCopy);
       if (openCopy.wasRunning && projects.session === null) opening.closed = { project: info.name, end: 'leave' };
       throw error;
     }
   }
 
-  async #start(open: OpenProject, survey: Survey, block: AsyncDisposableStack, signal: AbortSignal): Promise<void> {
+  async #start(
+    open: OpenProject,
+    { copy, survey, block }: { copy: ProjectCopy; survey: Survey; block: AsyncDisposableStack },
+    signal: AbortSignal,
+  ): Promise<void> {
     const { session } = open;
-    const called: { node: string; peer: string; port: number; host: string }[] = [];
-    await using watching = new AsyncDisposableStack();
-    watching.defer(
-      session.taps.watchFlows((node, flows) => {
-        for (const { direction, peer, peerName = peer, port, open: sockets, responseBytes } of flows)
-          if (direction === 'out' && isStorePort(port) && sockets + responseBytes > 0)
-            called.push({ node, peer, port, host: `${peerName}:${port}` });
-      }),
-    );
+    const { notes } = survey.plan;
+    const { nameServers, lookups } = copy.networks;
+    const blocked = block.use(new BlockedCalls(session, nameServers.size > 0 ? lookups : null));
     await open.start(signal);
+    if (nameServers.size > 0) block.use(await this.#services.guard.blockCopy(nameServers));
     const late = await untilReady(session, survey.listening, signal);
-    if (late.length > 0) survey.plan.notes.push(message('resilience.copy.not-ready', { names: late.join(', ') }));
+    if (late.length > 0) notes.push(message('resilience.copy.not-ready', { names: late.join(', ') }));
     await session.refresh();
-    const inside = insideAddresses(session);
-    refuse(
-      survey.plan.project,
-      called
-        .filter(({ peer }) => !inside.includes(peer))
-        .map(({ node, host }) => message('resilience.copy.hosted-connection', { service: node, host })),
-    );
-    block.use(await this.#services.guard.blockCopy());
+    this.access = {
+      notes: notes.filter(({ text }) => /\.(?:lacks|not-ready)$/.test(text)),
+      blocked,
+      openGateway: (hasCommand, aborted) => copy.gateway.open(hasCommand, volumesOf(survey), aborted),
+      closeGateway: () => copy.gateway.close(),
+    };
   }
 
   /** Brings the user's current files into the copy, whose data stays. Returns the nodes that have to restart. */
@@ -174,6 +216,7 @@ export class CopyService {
       survey.plan.refusals.filter(({ text }) => text !== 'resilience.copy.disk'),
     );
     await copy.build(survey, signal);
+    await copy.networks.create(survey);
     const changed = await copy.syncFolders(signal);
     await copy.fill(survey, signal);
     await copy.create(first, signal);

@@ -12,7 +12,7 @@ import { copyLabels, DockerCopies } from '../../../shared/engine/docker/docker-e
 import { DockerOriginals } from '../../../shared/engine/docker/docker-engine-originals.ts';
 import { docker } from '../../tap/tapped-project.testing.ts';
 import { Layouts, PLACES } from './layouts.testing.ts';
-import { scriptEnvironment } from './script-environment.ts';
+import { scriptEnvironment } from './gateway/script-environment.ts';
 
 const project = new Layouts(1);
 const { name, request } = project;
@@ -23,18 +23,29 @@ async function openPanel(): Promise<Client> {
   return client;
 }
 
+/** Gives the copy the original's ports, until `learning.end`. */
+async function capture(client: Client): Promise<void> {
+  const closing = new AbortController();
+  onTestFinished(() => closing.abort());
+  await client.stream('learning.capture', undefined, closing.signal)[Symbol.asyncIterator]().next();
+}
+
 beforeAll(() => project.createExternals());
 afterAll(() => project.remove());
 afterEach(() => void vi.restoreAllMocks());
 
 test('a project that was never created is copied without creating anything of it', async () => {
   // As Podman and Docker before 26. The other tests mount parts of volumes.
-  vi.spyOn(DockerOriginals.prototype, 'traits').mockResolvedValue({ hasSubpaths: false, isDesktop: false });
+  vi.spyOn(DockerOriginals.prototype, 'traits').mockResolvedValue({
+    hasSubpaths: false,
+    isDesktop: false,
+    isPodman: false,
+  });
   rmSync(path.join(project.folder, 'folder'), { recursive: true });
   const client = await openPanel();
   const { plan } = await client.call('copy.open', request);
   expect(plan.stops).toEqual([]);
-  expect(await project.send('POST', '/copy')).toMatch(/\/named\/seeds .* seeded$/m);
+  expect(await project.sendToCopy(client, 'POST', '/copy')).toMatch(/\/named\/seeds .* seeded$/m);
   expect(await client.call('projects.close', { then: 'leave' })).toEqual({ project: name, end: 'down' });
   expect([await project.containers(), await project.leftovers()]).toEqual([[''], '']);
   expect(readFileSync(path.join(project.folder, 'file.db'), 'utf8')).toBe('');
@@ -43,8 +54,12 @@ test('a project that was never created is copied without creating anything of it
 });
 
 describe('a running project', () => {
-  let before: { data: string; containers: string[] } | undefined;
-  const original = async () => ({ data: await project.send('GET', '/?exact'), containers: await project.containers() });
+  let before: { data: string; containers: string[]; addresses: string } | undefined;
+  const original = async () => ({
+    data: await project.send('GET', '/?exact'),
+    containers: await project.containers(),
+    addresses: await project.addresses(),
+  });
   async function expectUntouched(): Promise<void> {
     await expect.poll(() => project.leftovers(), PROGRAM_POLL).toBe('');
     await expect.poll(original, PROGRAM_POLL).toEqual(before);
@@ -62,12 +77,14 @@ describe('a running project', () => {
     before = await original();
   });
 
-  test('its copy takes its place, with all its data, and gives it back', async () => {
+  test('its copy has all its data, and its ports only during a capture', async () => {
     const client = await openPanel();
     await client.call('projects.open', request.project);
     const data = await project.send('GET', '/');
     const { plan, script } = await client.call('copy.open', request);
-    expect(plan.notes.map(englishText)[0]).toMatch(/is stopped while its copy runs.*: app, reader$/);
+    expect(plan.notes.map(englishText)[0]).toMatch(/is paused while its data is copied.*: app, reader$/);
+    expect(await original()).toEqual(before);
+    await capture(client);
     const { project: open, nodes } = await client.call('cluster.picture', undefined);
     expect(open).toMatchObject({ name, copy: expect.stringContaining('-copy-') });
     expect(nodes.map(({ node }) => node).sort()).toEqual(['app', 'reader']);
@@ -94,11 +111,25 @@ describe('a running project', () => {
       expect(stdout.trim(), command).toBe('/original/copy');
     }
 
+    await client.call('learning.end', undefined);
+    expect(await original()).toEqual(before);
+    expect(await project.sendToCopy(client, 'GET', '/')).toContain('/original/copy');
+
+    // Orrery applies the restart policy, so that Docker does not after a reboot.
+    const app = `${open?.copy}-app-1`;
+    const state = () =>
+      docker('inspect', '--format', '{{.HostConfig.RestartPolicy.Name}} {{.State.Running}} {{.State.StartedAt}}', app);
+    const first = await state();
+    await project.sendToCopy(client, 'GET', '/exit');
+    await expect.poll(async () => (await state()).replace(first, ''), PROGRAM_POLL).toMatch(/^no true /);
+
     const other = await openPanel();
     await expect(other.call('copy.open', request)).rejects.toMatchObject({ code: 'run-in-progress' });
     await expect(other.call('projects.open', request.project)).rejects.toMatchObject({ code: 'run-in-progress' });
 
-    await client.call('copy.close', undefined);
+    expect((await client.call('copy.close', undefined)).map(englishText)).toEqual([
+      expect.stringContaining('runs as before'),
+    ]);
     expect((await client.call('cluster.picture', undefined)).project).toEqual({
       name,
       folder: project.folder,
@@ -120,7 +151,21 @@ describe('a running project', () => {
     await expect.poll(() => project.send('GET', `/call?${name}-mail`)).toBe('reached');
     const client = await openPanel();
     await client.call('copy.open', request);
-    expect(await project.send('GET', `/call?${name}-mail`)).toBe('refused');
+    const address = await docker(
+      'inspect',
+      '--format',
+      '{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}',
+      `${name}-mail`,
+    );
+    for (const host of [`${name}-mail`, address])
+      expect(await project.sendToCopy(client, 'GET', `/call?${host}`)).toBe('refused');
+
+    // The neighbour's connection would outlast the freeze, and deliver a request of the test to the original.
+    const hold = `net.connect(8000, '${name}-app', () => console.log('connected')); setInterval(() => {}, 1000)`;
+    onTestFinished(async () => void (await docker('rm', '--force', `${name}-proxy`)));
+    await docker('run', '--detach', '--name', `${name}-proxy`, '--network', `${name}-shared`, image, '-e', hold);
+    await expect.poll(() => docker('logs', `${name}-proxy`), PROGRAM_POLL).toBe('connected');
+    await expect(capture(client)).rejects.toThrow(`${name}-proxy uses app:8000`);
     await client.call('copy.close', undefined);
 
     await start(`${name}-backup`, '--volume', `${name}-external:/data`);
@@ -171,7 +216,7 @@ describe('a running project', () => {
     expect(await once(child, 'exit')).toEqual([null, 'SIGKILL']);
   }
 
-  test.each(['^stopping', '^copying', 'Creat', 'written', '^deleting'])(
+  test.each(['^pausing', '^copying', 'Creat', 'written', '^resuming', '^deleting'])(
     'after SIGKILL at "%s" it comes back by itself',
     async (stage) => {
       await killAt(stage);
@@ -179,8 +224,11 @@ describe('a running project', () => {
     },
   );
 
-  test('if the watchdog is gone too, the next Orrery brings it back', async () => {
+  test('after a reboot during a capture, the next Orrery brings it back', async () => {
     await killAt('written', 'without-watchdog');
+    // As Docker does when it starts: a container with a restart policy runs again, and the others stay down.
+    await docker('kill', `${name}-app`, `${name}-reader-1`);
+    await docker('start', `${name}-app`);
     await expect
       .poll(
         () =>
@@ -199,19 +247,41 @@ describe('a running project', () => {
     await expectUntouched();
   });
 
+  test('where it cannot be paused, it is stopped, but only with consent if that ends a process', async () => {
+    vi.spyOn(DockerOriginals.prototype, 'traits').mockResolvedValue({
+      hasSubpaths: true,
+      isDesktop: false,
+      isPodman: true,
+    });
+    await docker('exec', '--detach', `${name}-app`, '/usr/local/bin/node', '-e', 'setInterval(() => {}, 1000)');
+    const client = await openPanel();
+    await expect(client.call('copy.open', request)).rejects.toThrow(
+      'Stopping app ends node, which was started with exec',
+    );
+    await client.call('copy.open', { ...request, acceptsLoss: true });
+    await capture(client);
+    await project.send('POST', '/copy');
+    expect((await client.call('copy.close', undefined)).map(englishText)).toEqual([
+      expect.stringContaining('was started again'),
+    ]);
+    await expectUntouched();
+  });
+
   test('an update reaches the edits in a copied folder, and keeps the copy’s data', async () => {
     const app = readFileSync(path.join(project.folder, 'source/app.mjs'), 'utf8');
     const client = await openPanel();
     await client.call('copy.open', { ...request, update: true });
-    expect(await project.send('GET', '/greeting')).toBe('hello $default');
-    await project.send('POST', '/copy');
+    const send = (method: 'GET' | 'POST', url: string) => project.sendToCopy(client, method, url);
+    expect(await send('GET', '/greeting')).toBe('hello $default');
+    await send('POST', '/copy');
     project.write('source/app.mjs', app.replace('hello ', 'edited '));
+    onTestFinished(() => project.write('source/app.mjs', app));
     const { changes } = await client.call('projects.open', { name });
     expect(changes?.restarted).toContainEqual({ node: 'app', file: 'source/app.mjs' });
-    await expect.poll(() => project.send('GET', '/greeting')).toBe('edited $default');
-    expect((await project.send('GET', '/')).match(/\/original\/copy$/gm)).toHaveLength(PLACES.length);
+    await expect.poll(() => send('GET', '/greeting')).toBe('edited $default');
+    expect((await send('GET', '/')).match(/\/original\/copy$/gm)).toHaveLength(PLACES.length);
     await client.call('copy.close', undefined);
-    await expect.poll(() => project.send('GET', '/greeting')).toBe('edited as started');
+    expect(await project.send('GET', '/greeting')).toBe('hello as started');
     expect(await project.containers()).toEqual(before?.containers);
     expect(await project.send('GET', '/')).not.toContain('/original/copy');
   });

@@ -25,6 +25,7 @@ process.on('SIGTERM', () => process.exit());
 http.createServer(async (request, response) => {
   const { pathname, search } = new URL(request.url, 'http://app');
   if (pathname === '/greeting') return response.end('hello ' + process.env.GREETING);
+  if (pathname === '/exit') process.exit(1);
   if (pathname === '/call') return response.end(await fetch('http://' + search.slice(1)).then((one) => one.text(), () => 'refused'));
   for (const place of request.method === 'POST' ? places : []) {
     if (place === '/layer') fs.mkdirSync(place, { recursive: true });
@@ -100,10 +101,22 @@ export class Layouts {
   }
 
   /** Resolves with `down` if nothing responds. */
-  send(method: 'GET' | 'POST', url: string): Promise<string> {
-    return fetch(`http://127.0.0.1:${this.#port}${url}`, { method, headers: { connection: 'close' } })
+  send(method: 'GET' | 'POST', url: string, port = this.#port): Promise<string> {
+    return fetch(`http://127.0.0.1:${port}${url}`, { method, headers: { connection: 'close' } })
       .then((response) => response.text())
       .catch(() => 'down');
+  }
+
+  /** Sends to the copy that this client has open. */
+  async sendToCopy(client: Client, method: 'GET' | 'POST', url: string): Promise<string> {
+    const { nodes } = await client.call('cluster.picture', undefined);
+    return this.send(method, url, nodes.flatMap(({ service }) => service?.ports ?? [])[0]?.host ?? 1);
+  }
+
+  /** Where the original's containers are in their networks. */
+  addresses(): Promise<string> {
+    const format = '{{range .NetworkSettings.Networks}}{{.IPAddress}} {{.Aliases}} {{end}}';
+    return docker('inspect', '--format', format, `${this.name}-app`, `${this.name}-reader-1`);
   }
 
   /** The original's containers, with their ids and states. */

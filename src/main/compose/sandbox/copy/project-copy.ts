@@ -1,4 +1,4 @@
-/** One copy of a project: its images, volumes and Compose file, and the original's stop and return. */
+/** One copy of a project: its images, volumes, networks and Compose file. */
 import { randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -8,17 +8,21 @@ import { imagesToBuild, readConfig } from '#core/compose/project/images.ts';
 import { modelText, needsVariables, type ComposeModel } from '#core/compose/sandbox/copy/compose-model.ts';
 import { buildFile, copyFile } from '#core/compose/sandbox/copy/copy-file.ts';
 import { isSameSource, type CopyVolume } from '#core/compose/sandbox/copy/layout.ts';
-import { isUp, type CopiedService, type CopyImage } from '#core/compose/sandbox/copy/services.ts';
+import type { CopiedService, CopyImage } from '#core/compose/sandbox/copy/services.ts';
+import { urlHostOf } from '#core/shared/input/request-targets.ts';
 import { settleAll } from '../../../shared/engine/concurrency.ts';
-import { copyLabels, type CopyRecord } from '../../../shared/engine/docker/docker-engine-copies.ts';
+import { copyLabels, learningLabels, type CopyRecord } from '../../../shared/engine/docker/docker-engine-copies.ts';
 import type { TapProcess } from '../../../shared/engine/tap-host.ts';
 import type { LeaseHolder } from '../../../shared/faults/pause-lease.ts';
 import type { ComposeRunner, RunTarget } from '../../project/compose-runner.ts';
 import { serviceArguments } from '../../project/compose-tool.ts';
 import type { CopyEngine } from './copy-engine.ts';
-import { stopOriginal } from './original.ts';
+import { CopyNetworks } from './gateway/copy-networks.ts';
+import { Gateway, pidFileOf } from './gateway/gateway.ts';
+import { prepareScripts } from './gateway/script-environment.ts';
+import { OriginalProject } from './original/original-project.ts';
+import { applyRestartPolicies } from './restart-policy.ts';
 import { checkNotCopied, restoreOriginal } from './restore.ts';
-import { prepareScripts } from './script-environment.ts';
 import type { Survey } from './survey.ts';
 
 export type CopyContext = {
@@ -26,7 +30,7 @@ export type CopyContext = {
   compose: ComposeRunner;
   leases: LeaseHolder;
   home: string;
-  onProgress(text: string): void;
+  onProgress(this: void, text: string): void;
 };
 
 /** The lease ends with the process, not with time. */
@@ -46,7 +50,11 @@ export class ProjectCopy {
   readonly name: string;
   /** Where Compose finds the copy. */
   readonly runTarget: RunTarget;
+  readonly original: OriginalProject;
+  readonly networks: CopyNetworks;
+  readonly gateway: Gateway;
   readonly #context: CopyContext;
+  readonly #ending = new AbortController();
   readonly #record: CopyRecord & { folder: string };
   readonly #volumes: CopyVolume[] = [];
   readonly #mountPoints = new Map<string, string>();
@@ -60,11 +68,15 @@ export class ProjectCopy {
   /** A volume cannot be removed before its copier. */
   readonly #copierRemovals: Promise<void>[] = [];
 
-  constructor(original: string, context: CopyContext) {
+  constructor(original: string, context: CopyContext, allowsOutside: boolean) {
+    const { target, onProgress } = context;
     this.name = `${plain(original)}-copy-${randomBytes(3).toString('hex')}`;
     const folder = path.join(context.home, 'copies', this.name);
     this.#context = context;
-    this.#record = { name: this.name, original, folder, stopped: [] };
+    this.#record = { name: this.name, original, folder, stopped: [], frozen: [] };
+    this.original = new OriginalProject(target, this.#record, onProgress);
+    this.networks = new CopyNetworks(target, this.#record, allowsOutside);
+    this.gateway = new Gateway({ target, record: this.#record, original: this.original, networks: this.networks });
     this.runTarget = {
       ...context.target,
       name: this.name,
@@ -85,6 +97,7 @@ export class ProjectCopy {
     await target.copies.record(this.#record, 'folder', folder);
     // The Compose file has the project's secrets.
     mkdirSync(folder, { recursive: true, mode: 0o700 });
+    applyRestartPolicies(target.docker, name, this.#ending.signal).catch(() => undefined);
   }
 
   /** Builds what `up` would build, under names of the copy. */
@@ -105,19 +118,7 @@ export class ProjectCopy {
     await compose.run({ ...this.runTarget, place }, ['build', ...serviceArguments([...this.#built.keys()])], signal);
   }
 
-  async stopOriginal({ original }: Survey): Promise<void> {
-    const { target, onProgress } = this.#context;
-    // Listed again, because a build takes time.
-    const running = (await target.originals.containers(original.model.name)).filter(isUp);
-    if (running.length === 0) return;
-    onProgress(`stopping ${original.model.name}`);
-    const ids = running.map(({ id }) => id);
-    await target.copies.record(this.#record, 'stopped', ids.join(','));
-    this.#record.stopped = ids;
-    await stopOriginal(target, original.model.name, running);
-  }
-
-  /** Copies the data that has no copy yet, and writes the Compose file. */
+  /** Copies the data that has no copy yet, and writes the Compose file. The networks must exist. */
   async fill(survey: Survey, signal: AbortSignal): Promise<void> {
     const { target, compose, onProgress } = this.#context;
     const { original, services } = survey;
@@ -131,15 +132,14 @@ export class ProjectCopy {
     const mountPoints = hasSubpaths ? null : this.#mountPoints;
     // Every engine that has subpaths has this too.
     const hasStartInterval = hasSubpaths && (await compose.isAtLeast(START_INTERVAL_COMPOSE));
-    this.#write(
-      'compose.json',
-      copyFile(original, { ...this.#parts, services, images, volumes: this.#volumes, mountPoints, hasStartInterval }),
-    );
+    const { list: networks, nameServers, ports } = this.networks;
+    const parts = { ...this.#parts, services, images, volumes: this.#volumes, networks, nameServers, ports };
+    this.#write('compose.json', copyFile(original, { ...parts, mountPoints, hasStartInterval }));
   }
 
   /**
    * Creates the containers, but starts none. Throws `sandbox-failed` if one of them could write to a volume that
-   * the first survey found, or to the host.
+   * the first survey found or to the host, or is in a network of the user's.
    */
   async create({ original }: Survey, signal: AbortSignal): Promise<void> {
     const { target, compose } = this.#context;
@@ -166,22 +166,40 @@ export class ProjectCopy {
       return (declared === undefined ? usual : [declared]).map((from) => [from, name] as const);
     });
     const [file = ''] = this.runTarget.place.files;
-    const names = { original: original.model.name, copy: this.name, file, containers: new Map(pairs) };
-    return prepareScripts(path.join(this.#record.folder, 'bin'), names);
+    const networks = this.networks.list.map(
+      ({ key, name }) => [original.model.networks?.[key]?.name ?? name, name] as const,
+    );
+    const ports = this.networks.ports.map(({ original: usual, address, host, ...port }) => ({
+      ...port,
+      published: `${urlHostOf(address || (usual === null ? '127.0.0.1' : '0.0.0.0'))}:${usual ?? host}`,
+    }));
+    const { folder } = this.#record;
+    const script = prepareScripts(path.join(folder, 'bin'), {
+      original: original.model.name,
+      copy: this.name,
+      file,
+      containers: new Map(pairs),
+      networks: new Map(networks),
+      ports,
+      labels: learningLabels(this.#record, 'script'),
+    });
+    return { ...script, pidFile: pidFileOf(folder) };
   }
 
-  /** Ends the copy's programs at once. Their data is of no use, and they must not outlive the block of the outside. */
+  /** Gives the original its ports back, and ends the copy's programs at once. Their data is of no use. Never rejects. */
   async kill(): Promise<void> {
+    // `remove` tries again, and `original.outcome` has the damage.
+    await this.gateway.close().catch(() => undefined);
+    this.#ending.abort();
     await this.#context.target.copies.removeContainers(this.#record).catch(() => undefined);
   }
 
-  /** Deletes the copy and starts the original. What is left after a failure is removed at Orrery's next start. */
+  /** Deletes the copy. What is left after a failure is removed at Orrery's next start. */
   remove(): Promise<void> {
     const { target, leases, onProgress } = this.#context;
     const remove = async (): Promise<void> => {
-      onProgress(
-        `deleting the copy${this.#record.stopped.length > 0 ? `, and starting ${this.#record.original}` : ''}`,
-      );
+      onProgress('deleting the copy');
+      this.#ending.abort();
       try {
         await Promise.all(this.#copierRemovals);
         await restoreOriginal(target, this.#record);

@@ -6,7 +6,7 @@ import { missingServiceError, readConfig } from '#core/compose/project/images.ts
 import { message, type ResilienceMessage } from '#core/compose/resilience/message.ts';
 import { readModel, withServices, type ComposeModel } from '#core/compose/sandbox/copy/compose-model.ts';
 import { isHarmlessDevice, sourcesToCopy, type CopyVolume, type Source } from '#core/compose/sandbox/copy/layout.ts';
-import { planOf, type CopyPlan } from '#core/compose/sandbox/copy/plan.ts';
+import { isRedis, planOf, type CopyPlan, type Processes } from '#core/compose/sandbox/copy/plan.ts';
 import { isStorePort, refusalsOf } from '#core/compose/sandbox/copy/refusals.ts';
 import { copiedServices, isUp, type CopiedService, type Original } from '#core/compose/sandbox/copy/services.ts';
 import type { DataMount, OriginalContainer } from '#core/shared/services/original.ts';
@@ -24,24 +24,26 @@ export type Survey = {
   sources: Omit<CopyVolume, 'name'>[];
   /** The TCP ports on which each running service listens. */
   listening: Map<string, number[]>;
+  /** The running containers of Redis or Valkey. */
+  keyStores: OriginalContainer[];
   plan: CopyPlan;
 };
 
 /**
  * Throws `project-not-found`, `project-name-taken`, `compose-failed` and the like.
- * @param stopped the original's containers as they were before a copy took their place
+ * @param copied the original's containers as they were when the open copy was made
  */
 export async function surveyProject(
   { project, update = false }: CopyRequest,
   context: SurveyContext,
-  stopped?: OriginalContainer[],
+  copied?: OriginalContainer[],
 ): Promise<Survey> {
   const { target } = context;
   const projects = await target.docker.projects();
   const resolved = resolveProject(projects, project);
   const place = { ...locationOf(resolved), profiles: project.profiles ?? [] };
   const isNamed = resolved.found !== undefined || 'project' in project;
-  const existing = stopped ?? (resolved.found ? await target.originals.containers(resolved.name) : []);
+  const existing = copied ?? (resolved.found ? await target.originals.containers(resolved.name) : []);
   const read = (profiles: readonly string[]): Promise<ComposeModel> =>
     readFiles(
       { ...target, place: { ...place, profiles }, name: isNamed ? resolved.name : undefined },
@@ -50,7 +52,7 @@ export async function surveyProject(
     );
   const active = await read(place.profiles);
   stateBefore(projects, { found: resolved.found, place, name: active.name });
-  const containers = stopped ?? (resolved.found ? existing : await target.originals.containers(active.name));
+  const containers = copied ?? (resolved.found ? existing : await target.originals.containers(active.name));
   const running = containers.filter(isUp).map(({ service }) => service);
   const all = running.every((service) => service in active.services) ? active : await read(['*']);
   const model = withServices(all, [...Object.keys(active.services), ...running]);
@@ -60,7 +62,7 @@ export async function surveyProject(
   const original = { model, containers, volumes, networks, isAsRunning: running.length > 0 && !update };
   return {
     place,
-    ...(await examine(original, stopped ? [] : containers.filter(({ state }) => state === 'running'), context)),
+    ...(await examine(original, copied ? [] : containers.filter(({ state }) => state === 'running'), context)),
   };
 }
 
@@ -106,7 +108,9 @@ async function examine(
     target.copier({ kind: 'measure' }, { sources: present, signal }),
     Promise.all(services.map(async ({ single }) => (single === null ? 0 : target.originals.layerBytes(single.id)))),
     Promise.all(running.filter(hasOwnNetwork).map((container) => socketsOf(container, original, { target, signal }))),
-    Promise.all(running.map(async ({ id }) => [id, await target.docker.commandLines(id, id).catch(() => [])] as const)),
+    Promise.all(running.map(async (one) => [one.id, await processesIn(one, target)] as const)).then(
+      (all) => new Map(all),
+    ),
   ]);
   const sources = copied.map((source) => {
     const kind = measured.sources[present.indexOf(source)]?.kind;
@@ -115,11 +119,21 @@ async function examine(
   const plan = planOf(original, services, {
     bytes: [...layers, ...measured.sources.map(({ bytes }) => bytes)].reduce((sum, bytes) => sum + bytes, 0),
     freeBytes: measured.freeBytes,
-    processes: new Map(processes),
+    canFreeze: await target.canFreeze(),
+    processes,
     refusals: [...refusals, ...sockets.flatMap((one) => one.refusals)],
   });
-  return { original, services, sources, listening: new Map(sockets.map((one) => [one.service, one.listening])), plan };
+  // A port may be that of a program from `exec`, which the copy lacks.
+  const awaited = sockets.filter(({ id }) => processes.get(id)?.execs.length === 0);
+  const listening = new Map(awaited.map((one) => [one.service, one.listening]));
+  const keyStores = running.filter(({ id }) => processes.get(id)?.commandLines.some(isRedis));
+  return { original, services, sources, listening, keyStores, plan };
 }
+
+const processesIn = async (container: OriginalContainer, { docker, originals }: CopyEngine): Promise<Processes> => ({
+  commandLines: await docker.commandLines(container.id, container.id).catch(() => []),
+  execs: await originals.execs(container),
+});
 
 const hasOwnNetwork = ({ addresses }: OriginalContainer): boolean => addresses.length > 0;
 
@@ -128,8 +142,8 @@ async function socketsOf(
   { id, service }: OriginalContainer,
   { containers }: Original,
   { target, signal }: Omit<SurveyContext, 'compose'>,
-): Promise<{ service: string; listening: number[]; refusals: ResilienceMessage[] }> {
-  // The container may be crashing. The copy's own connections are checked too.
+): Promise<{ id: string; service: string; listening: number[]; refusals: ResilienceMessage[] }> {
+  // The container may be crashing.
   const { listening, called } = await target
     .copier({ kind: 'sockets' }, { beside: id, signal })
     .catch(() => ({ listening: [], called: [] }));
@@ -137,7 +151,7 @@ async function socketsOf(
   const refusals = called
     .filter(({ peer, port }) => isStorePort(port) && !inside.includes(peer))
     .map(({ peer, port }) => message('resilience.copy.hosted-connection', { service, host: `${peer}:${port}` }));
-  return { service, listening, refusals };
+  return { id, service, listening, refusals };
 }
 
 /** Undefined if the path does not exist; null if that is unknown, as within a folder of a container's user. */

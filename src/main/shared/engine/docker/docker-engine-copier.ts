@@ -23,7 +23,7 @@ export type CopierOptions = {
 const CAPABILITIES = ['DAC_OVERRIDE', 'CHOWN', 'FOWNER', 'FSETID'];
 
 /** Without `NoCopy`, the engine would fill an empty volume from the image. */
-const volumeMount = (Source: string, Target: string, ReadOnly: boolean) =>
+export const volumeMount = (Source: string, Target: string, ReadOnly: boolean): Docker.MountSettings =>
   ({ Type: 'volume', Source, Target, ReadOnly, VolumeOptions: { NoCopy: true } }) as Docker.MountSettings;
 
 /** Throws `sandbox-failed`, such as for a full disk. */

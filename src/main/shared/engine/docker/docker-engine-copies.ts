@@ -2,10 +2,13 @@
  * Creates and removes the objects of a project's copy. They all carry the copy's name in a label, and the engine also
  * holds the record of what to restore, so that any Orrery process can finish for one that was killed.
  */
+import type Docker from 'dockerode';
 import { OrreryError } from '#protocol/errors.ts';
 import { COMPOSE_LABELS } from '#core/shared/services/container.ts';
+import type { Endpoint } from '#core/shared/services/original.ts';
 import { settleAll } from '../concurrency.ts';
 import type { TapProcess } from '../tap-host.ts';
+import { volumeMount } from './docker-engine-copier.ts';
 import { nullIfUnknown } from './docker-errors.ts';
 import { LOW_MEMORY_FLAGS, startOrRemove, tapOptions, type DockerTapsOptions } from './docker-engine-taps.ts';
 
@@ -17,21 +20,33 @@ const LABELS = {
   /** On the empty volumes that hold the record. */
   folder: 'dev.orrery.copy.folder',
   stopped: 'dev.orrery.copy.stopped',
+  frozen: 'dev.orrery.copy.frozen',
+  /** On the containers that must be gone before the original is back: the gateway's, and those of a `script`. */
+  learning: 'dev.orrery.copy.learning',
 } as const;
+const RECORD_KEYS = ['frozen', 'stopped', 'folder'] as const;
+type RecordKey = (typeof RECORD_KEYS)[number];
 /** For calls that take as long as the data is large. */
 const DATA_LIMIT_MS = 3_600_000;
 
 /** Why a process keeps a copy: to test on it, or to remove it for one that is gone. */
 type Purpose = 'test' | 'restore';
 export type CopyRef = { name: string; original: string };
+/** A paused container, with the networks from which it may have been disconnected. */
+export type Frozen = { id: string; endpoints: Endpoint[] };
 /** `folder` has the copy's Compose file. `stopped`: the ids of the containers to start again. */
-export type CopyRecord = CopyRef & { folder: string | null; stopped: string[] };
+export type CopyRecord = CopyRef & { folder: string | null; stopped: string[]; frozen: Frozen[] };
 
 export const belongsToCopy = (labels: Record<string, string>): boolean => LABELS.copy in labels;
 
 export const copyLabels = ({ name, original }: CopyRef): Record<string, string> => ({
   [LABELS.copy]: name,
   [LABELS.original]: original,
+});
+
+export const learningLabels = (copy: CopyRef, owner: 'gateway' | 'script'): Record<string, string> => ({
+  ...copyLabels(copy),
+  [LABELS.learning]: owner,
 });
 
 export class DockerCopies {
@@ -51,8 +66,34 @@ export class DockerCopies {
   }
 
   /** Labels cannot be changed, so each entry of the record is a volume. */
-  async record(copy: CopyRef, key: 'folder' | 'stopped', value: string): Promise<void> {
+  async record(copy: CopyRef, key: RecordKey, value: string): Promise<void> {
     await this.createVolume(copy, `${copy.name}-${key}`, { [LABELS[key]]: value });
+  }
+
+  async forget({ name }: CopyRef, key: RecordKey): Promise<void> {
+    const { docker, call } = this.#helpers.client;
+    await call(docker.getVolume(`${name}-${key}`).remove(), { node: name }).catch(nullIfUnknown);
+  }
+
+  /** Keeps these volumes from being removed, until `removeLearning`. The container that uses them never starts. */
+  async holdVolumes(copy: CopyRef, volumes: readonly string[]): Promise<void> {
+    const { client, image, labels } = this.#helpers;
+    const Mounts = volumes.map((name, index) => volumeMount(name, `/held/${index}`, true));
+    const own = { ...labels, ...learningLabels(copy, 'gateway') };
+    const options = tapOptions('volume-holder', await image(), own, { arguments: [], rights: { NetworkMode: 'none' } });
+    // Removing a container with its anonymous volumes spares those that it mounts by name.
+    await client.call(client.docker.createContainer({ ...options, HostConfig: { ...options.HostConfig, Mounts } }));
+  }
+
+  /** Whether a script has a container of its own, from `docker run`. */
+  async hasScriptContainers({ name }: CopyRef): Promise<boolean> {
+    return (await this.#containers(`${LABELS.copy}=${name}`, `${LABELS.learning}=script`)).length > 0;
+  }
+
+  /** Frees the project's ports, and ends the containers that could use them. */
+  async removeLearning({ name }: CopyRef): Promise<void> {
+    const containers = await this.#containers(`${LABELS.copy}=${name}`, LABELS.learning);
+    await settleAll(containers.map(({ Id }) => this.#remove(Id)));
   }
 
   /** The copies of which anything exists. */
@@ -76,6 +117,7 @@ export class DockerCopies {
         original: labels[LABELS.original] ?? '',
         folder: labels[LABELS.folder] ?? null,
         stopped: labels[LABELS.stopped]?.split(',').filter(Boolean) ?? [],
+        frozen: JSON.parse(labels[LABELS.frozen] ?? '[]') as Frozen[],
         keptFor: keptFor(name),
       };
     });
@@ -88,7 +130,7 @@ export class DockerCopies {
     return (await call(docker.getVolume(Name).inspect())).Mountpoint;
   }
 
-  /** Saves a stopped container's own files as an image, which only reads them. */
+  /** Saves a stopped or paused container's own files as an image, which only reads them. */
   async snapshot(copy: CopyRef, id: string, image: { repo: string; tag: string }): Promise<void> {
     const { docker, call } = this.#helpers.client;
     const labels = { ...copyLabels(copy), [COMPOSE_LABELS.project]: copy.name };
@@ -98,16 +140,24 @@ export class DockerCopies {
     await call(docker.getContainer(id).commit({ ...image, changes, pause: false }), { limitMs: DATA_LIMIT_MS });
   }
 
-  /** Frees the copy's ports and addresses, and ends its writes. Includes what a script's `compose run` has left. */
+  /** Includes what a script's `compose run` has left. */
   async removeContainers({ name }: CopyRef): Promise<void> {
-    const { docker, call } = this.#helpers.client;
     const lists = await Promise.all(
       [LABELS.copy, COMPOSE_LABELS.project].map((key) => this.#containers(`${key}=${name}`)),
     );
     const ids = new Set(lists.flat().flatMap(({ Id, Labels }) => (LABELS.keeper in Labels ? [] : Id)));
-    const remove = (id: string): Promise<unknown> =>
-      call(docker.getContainer(id).remove({ force: true, v: true }), { node: id, limitMs: DATA_LIMIT_MS });
-    await settleAll([...ids].map((id) => remove(id).catch(nullIfUnknown)));
+    await settleAll([...ids].map((id) => this.#remove(id)));
+  }
+
+  async #remove(id: string): Promise<void> {
+    const { docker, call } = this.#helpers.client;
+    const container = docker.getContainer(id);
+    // The removal is refused while the engine is removing the container by itself.
+    const removal = container.remove({ force: true, v: true }).catch((error: unknown) => {
+      if (!/already in progress/.test(String(error))) throw error;
+      return container.wait({ condition: 'removed' }) as Promise<unknown>;
+    });
+    await call(removal, { node: id, limitMs: DATA_LIMIT_MS }).catch(nullIfUnknown);
   }
 
   /** Removes the volumes, images and networks, but not the record. */
@@ -124,34 +174,36 @@ export class DockerCopies {
   }
 
   /** Also removes a keeper that never started, or whose owner is known to be gone. */
-  async removeRecord({ name }: CopyRef): Promise<void> {
+  async removeRecord(copy: CopyRef): Promise<void> {
     const { docker, call } = this.#helpers.client;
-    for (const key of ['stopped', 'folder'])
-      await call(docker.getVolume(`${name}-${key}`).remove(), { node: name }).catch(nullIfUnknown);
-    for (const { Id, State } of await this.#containers(`${LABELS.copy}=${name}`))
+    for (const key of RECORD_KEYS) await this.forget(copy, key);
+    for (const { Id, State } of await this.#containers(`${LABELS.copy}=${copy.name}`))
       if (State === 'created') await call(docker.getContainer(Id).remove(), { node: Id }).catch(nullIfUnknown);
   }
 
   /**
    * The last line of defence, between the creation of the copy's containers and their start: whatever Compose made of
-   * the file, they can write only to the copy's own volumes. Throws `sandbox-failed`.
+   * the file, they can write only to the copy's own volumes, and are only in its networks. Throws `sandbox-failed`.
    * @param foreign the volumes that existed before the copy
    */
   async checkIsolation({ name }: CopyRef, foreign: ReadonlySet<string>): Promise<void> {
-    const { volumes } = await this.#objects(`${LABELS.copy}=${name}`);
-    for (const { Labels, Mounts } of await this.#containers(`${COMPOSE_LABELS.project}=${name}`))
-      for (const { Type, Name = '', Source, RW } of Mounts) {
-        const isOwn =
-          Type === 'volume' ? !foreign.has(Name) : volumes.some((one) => Source.startsWith(`${one.Mountpoint}/`));
-        if (!RW || Type === 'tmpfs' || isOwn) continue;
-        const reason = `its ${Labels[COMPOSE_LABELS.service]} could write to ${Name || Source}, so it was not started`;
-        throw new OrreryError('sandbox-failed', { reason });
-      }
+    const { volumes, networks } = await this.#objects(`${LABELS.copy}=${name}`);
+    const isOwnMount = ({ Type, Name = '', Source }: Docker.ContainerInfo['Mounts'][number]): boolean =>
+      Type === 'volume' ? !foreign.has(Name) : volumes.some((one) => Source.startsWith(`${one.Mountpoint}/`));
+    const isOwnNetwork = (network: string): boolean =>
+      network === 'none' || networks.some(({ Name }) => Name === network);
+    for (const { Labels, Mounts, NetworkSettings } of await this.#containers(`${COMPOSE_LABELS.project}=${name}`)) {
+      const mount = Mounts.find((one) => one.RW && one.Type !== 'tmpfs' && !isOwnMount(one));
+      const network = Object.keys(NetworkSettings.Networks ?? {}).find((one) => !isOwnNetwork(one));
+      const reach = mount ? `write to ${mount.Name || mount.Source}` : network && `join ${network}`;
+      const reason = `its ${Labels[COMPOSE_LABELS.service]} could ${reach}, so it was not started`;
+      if (reach !== undefined) throw new OrreryError('sandbox-failed', { reason });
+    }
   }
 
-  #containers(label: string) {
+  #containers(...label: string[]) {
     const { docker, call } = this.#helpers.client;
-    return call(docker.listContainers({ all: true, filters: { label: [label] } }));
+    return call(docker.listContainers({ all: true, filters: { label } }));
   }
 
   async #objects(label: string) {
@@ -166,4 +218,4 @@ export class DockerCopies {
   }
 }
 
-const isRecord = (labels: Record<string, string>): boolean => LABELS.folder in labels || LABELS.stopped in labels;
+const isRecord = (labels: Record<string, string>): boolean => RECORD_KEYS.some((key) => LABELS[key] in labels);

@@ -1,9 +1,18 @@
-/** Reads what a copy has to know of a project's containers, images and volumes. Changes nothing. */
+/** Reads what a copy has to know of a project's containers, images, volumes and networks. Changes nothing. */
 import type Docker from 'dockerode';
 import { COMPOSE_LABELS } from '#core/shared/services/container.ts';
-import type { DataMount, ImageFacts, Launch, OriginalContainer, VolumeFacts } from '#core/shared/services/original.ts';
+import type {
+  DataMount,
+  Endpoint,
+  ImageFacts,
+  Launch,
+  NetworkFacts,
+  OriginalContainer,
+  VolumeFacts,
+} from '#core/shared/services/original.ts';
 import type { DockerClient } from './docker-engine-client.ts';
-import { readContainer } from './docker-engine-project-container.ts';
+import { addressesIn, readContainer } from './docker-engine-project-container.ts';
+import { isHelper } from './docker-engine-projects.ts';
 import { nullIfUnknown } from './docker-errors.ts';
 
 /** The engine walks a container's files to find their size. */
@@ -12,7 +21,7 @@ const SIZE_LIMIT_MS = 600_000;
 const SUBPATH_API = '1.45';
 const DEFAULT_HEALTH_INTERVAL_NS = 30e9;
 
-export type EngineTraits = { hasSubpaths: boolean; isDesktop: boolean };
+export type EngineTraits = { hasSubpaths: boolean; isDesktop: boolean; isPodman: boolean };
 
 export class DockerOriginals {
   readonly #client: DockerClient;
@@ -46,9 +55,33 @@ export class DockerOriginals {
     }));
   }
 
-  async networks(): Promise<string[]> {
+  async networks(): Promise<NetworkFacts[]> {
     const { docker, call } = this.#client;
-    return (await call(docker.listNetworks())).map(({ Name }) => Name);
+    return (await call(docker.listNetworks())).map(({ Name: name, IPAM }) => ({
+      name,
+      subnets: IPAM?.Config?.flatMap(({ Subnet }) => Subnet ?? []) ?? [],
+    }));
+  }
+
+  /** By address, the name of each running container; null for one of Orrery's helpers. */
+  async addressOwners(): Promise<Map<string, string | null>> {
+    const { docker, call } = this.#client;
+    const owners = (await call(docker.listContainers())).flatMap(({ Names: [name = ''], Labels, NetworkSettings }) =>
+      addressesIn(NetworkSettings.Networks).map((one) => [one, isHelper(Labels) ? null : name.slice(1)] as const),
+    );
+    return new Map(owners);
+  }
+
+  /** The names of the programs that run in a container through `exec`, other than its health check. */
+  async execs({ execs, healthTest }: OriginalContainer): Promise<string[]> {
+    const { docker, call } = this.#client;
+    // One that has just ended is unknown.
+    const inspected = await Promise.all(execs.map((id) => call(docker.getExec(id).inspect()).catch(() => null)));
+    return inspected.flatMap((exec) => {
+      if (!exec?.Running) return [];
+      const { entrypoint, arguments: words } = exec.ProcessConfig;
+      return (words.at(-1) ?? entrypoint) === healthTest.at(-1) ? [] : entrypoint.replace(/.*\//, '');
+    });
   }
 
   /** Null if the engine lacks the image. */
@@ -71,6 +104,7 @@ export class DockerOriginals {
     const { ApiVersion, Platform, Components } = await call(docker.version());
     const isPodman = /podman/i.test(JSON.stringify(Components));
     return {
+      isPodman,
       hasSubpaths: !isPodman && ApiVersion.localeCompare(SUBPATH_API, 'en', { numeric: true }) >= 0,
       isDesktop: /Docker Desktop/.test(Platform?.Name ?? ''),
     };
@@ -89,10 +123,14 @@ function launchOf({ Env, Cmd, Entrypoint }: LaunchConfig): Launch {
   return { env: Object.fromEntries(pairs), command: Cmd ?? [], entrypoint };
 }
 
+type Binding = { HostIp?: string; HostPort?: string };
+
 function readOriginal(inspected: Docker.ContainerInspectInfo, { time }: DockerClient): OriginalContainer {
   const { Config: config, HostConfig: host, Mounts: mounts } = inspected;
   const { id, containerName, service, oneOff, state, facts, addresses, ...shared } = readContainer(inspected, time);
-  const requested = (host.PortBindings ?? {}) as Record<string, { HostPort?: string }[] | null>;
+  const requested = (host.PortBindings ?? {}) as Record<string, Binding[] | null>;
+  const isFor = (port: number) => (binding: Binding) =>
+    !/^[1-9]\d*$/.test(binding.HostPort ?? '') || binding.HostPort === String(port);
   return {
     ...launchOf(config),
     id,
@@ -117,12 +155,25 @@ function readOriginal(inspected: Docker.ContainerInspectInfo, { time }: DockerCl
       target: container,
       protocol,
       published: String(port),
+      address: requested[`${container}/${protocol}`]?.find(isFor(port))?.HostIp ?? '',
       isRandom: !requested[`${container}/${protocol}`]?.some(({ HostPort }) => HostPort === String(port)),
     })),
     addresses,
+    endpoints: Object.entries(inspected.NetworkSettings.Networks ?? {}).flatMap(endpointOf),
+    startedAt: inspected.State.StartedAt,
+    execs: inspected.ExecIDs ?? [],
     dependsOn: facts.dependsOn ?? [],
     joins: [shared.networkOf, shared.pidOf, shared.ipcOf].flatMap((owner) => owner ?? []),
   };
+}
+
+/** What the user or Compose has set, as opposed to what the engine assigns. */
+const ENDPOINT_SETTINGS = ['IPAMConfig', 'Links', 'DriverOpts', 'GwPriority'];
+
+function endpointOf([network, endpoint]: [string, Docker.NetworkInfo]): Endpoint[] {
+  const chosen = Object.fromEntries(Object.entries(endpoint).filter(([key]) => ENDPOINT_SETTINGS.includes(key)));
+  const settings = { ...chosen, Aliases: (endpoint.Aliases as string[] | null) ?? [] };
+  return /^(?:host|none)$/.test(network) ? [] : [{ network, address: endpoint.IPAddress, settings }];
 }
 
 /** Whatever is neither a volume nor in memory counts as a folder of the host, so that it is never taken as harmless. */

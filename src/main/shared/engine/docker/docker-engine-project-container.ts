@@ -1,7 +1,7 @@
 /** Pure functions that convert Docker's list and inspect results into Compose projects and their containers. */
 import type Docker from 'dockerode';
 import type { DiscoveredProject } from '#contract/contract.ts';
-import { COMPOSE_LABELS, type ProjectContainer } from '#core/shared/services/container.ts';
+import { COMPOSE_LABELS, PORTS_LABEL, RESTART_LABEL, type ProjectContainer } from '#core/shared/services/container.ts';
 import { healthPathsIn } from '#core/shared/services/health-paths.ts';
 import type { Dependency, Lifecycle, ServicePort } from '#core/shared/services/project.ts';
 import { publishedAddress } from '#core/shared/services/published-address.ts';
@@ -53,7 +53,7 @@ export function readContainer(inspected: Docker.ContainerInspectInfo, time: Engi
     exitCode: state.ExitCode,
     outOfMemory: state.OOMKilled,
     restarts: inspected.RestartCount,
-    alwaysRestarts: /^(always|unless-stopped)$/.test(inspected.HostConfig.RestartPolicy?.Name ?? ''),
+    alwaysRestarts: lifecycleOf(inspected).restart === 'always',
     healthy: hasNoCheck(state.Health?.Status) ? null : state.Health?.Status === 'healthy',
     unhealthy: state.Health?.Status === 'unhealthy' ? whyUnhealthy(state.Health.Log) : null,
     addresses: addresses.map(expandIpv6),
@@ -64,7 +64,7 @@ export function readContainer(inspected: Docker.ContainerInspectInfo, time: Engi
       service: labels[COMPOSE_LABELS.service] ?? '',
       image: config.Image,
       hostNetwork: inspected.HostConfig.NetworkMode === 'host',
-      ports: portsOf(network.Ports ?? {}),
+      ports: [...portsOf(network.Ports ?? {}), ...(state.Running ? relayedPorts(labels) : [])],
       ...(healthPaths.length > 0 && { healthPaths }),
       addresses,
       interactive: config.OpenStdin === true,
@@ -77,7 +77,7 @@ export function readContainer(inspected: Docker.ContainerInspectInfo, time: Engi
 function lifecycleOf({ Config, HostConfig: host, State }: Docker.ContainerInspectInfo): Lifecycle {
   // Podman reports the signal as a number.
   const { StopSignal, StopTimeout } = Config as { StopSignal?: string | number; StopTimeout?: number };
-  const policy = host.RestartPolicy?.Name ?? '';
+  const [policy = ''] = (Config.Labels[RESTART_LABEL] ?? host.RestartPolicy?.Name ?? '').split(':');
   const cores = (host.NanoCpus ?? 0) / 1e9 || Math.max(0, host.CpuQuota ?? 0) / (host.CpuPeriod || 100_000);
   return {
     restart: /^(always|unless-stopped)$/.test(policy) ? 'always' : policy === 'on-failure' ? policy : 'no',
@@ -151,6 +151,12 @@ const timeOf = (text: string, time: EngineTime): number => {
   const engineMs = Date.parse(text);
   return engineMs > 0 ? time.pin(engineMs) : 0;
 };
+
+function relayedPorts(labels: Record<string, string>): ServicePort[] {
+  const all = JSON.parse(labels[PORTS_LABEL] ?? '[]') as (ServicePort & { replica: number })[];
+  const own = isOneOff(labels) ? 0 : Number(labels[COMPOSE_LABELS.number]);
+  return all.flatMap(({ replica, ...port }) => (replica === own ? port : []));
+}
 
 /** Returns a container's published ports. Ports that the image only exposes are omitted, as they may be unused. */
 function portsOf(ports: Docker.ContainerInspectInfo['NetworkSettings']['Ports']): ServicePort[] {

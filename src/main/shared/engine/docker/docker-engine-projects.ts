@@ -56,7 +56,7 @@ async function pauseWithRetries(container: Docker.Container): Promise<void> {
  * Whether a container is one of Orrery's own helpers, such as a database client or an idle container that occupies an
  * IP address.
  */
-const isHelper = (labels: Record<string, string>): boolean =>
+export const isHelper = (labels: Record<string, string>): boolean =>
   Object.entries(labels).some(([key, value]) => key.endsWith('.cluster') && value === 'taps');
 
 /** Events that change nothing about a container. Each health check causes three of them. */
@@ -209,6 +209,23 @@ export class DockerProjects {
     const filters = { event: ['start', 'die', 'died'], label: [`${COMPOSE_LABELS.project}=${project}`] };
     for await (const { Action, Actor } of containerEvents(this.#client, filters, signal))
       if (Actor?.ID !== undefined) onRun(Actor.ID, Action === 'start');
+  }
+
+  /** Reports each exit of the project's containers that no kill or stop has requested, with the container's labels. */
+  async watchCrashes(
+    project: string,
+    signal: AbortSignal,
+    onCrash: (id: string, exitCode: number, labels: Record<string, string>) => void,
+  ): Promise<void> {
+    const filters = { event: ['start', 'kill', 'die', 'died'], label: [`${COMPOSE_LABELS.project}=${project}`] };
+    const signalled = new Set<string>();
+    for await (const { Action, Actor } of containerEvents(this.#client, filters, signal)) {
+      const { ID: id = '', Attributes: attributes = {} } = Actor ?? {};
+      if (Action === 'kill') signalled.add(id);
+      else if (Action === 'start') signalled.delete(id);
+      else if (!signalled.has(id))
+        onCrash(id, Number(attributes['exitCode'] ?? attributes['containerExitCode']), attributes);
+    }
   }
 
   /**

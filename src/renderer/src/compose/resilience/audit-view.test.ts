@@ -2,7 +2,7 @@ import { afterEach, expect, test } from 'vitest';
 import { parseRequests } from '#core/compose/workload/parse-requests.ts';
 import { describeAudit, type AuditSummary } from '#core/compose/resilience/audit/summary.ts';
 import { setLanguage } from '../../shared/messages/i18n.ts';
-import { ignoredIn, markHints, readsProblem, scopeOf, usedReads, writesIn } from './audit-view.ts';
+import { ignoredIn, readsProblem, scopeOf, usedReads, writesIn } from './audit-view.ts';
 import { isAboutRequests } from './resilience-view.ts';
 
 afterEach(() => setLanguage('en'));
@@ -25,10 +25,7 @@ const auditIn = (name: string): AuditSummary => ({
   ],
 });
 
-test('only a write without a mark gets a hint, in the window’s language', () => {
-  const text = 'GET web:80/\nPOST web:80/a?n={value}\nPOST web:80/b -d title=x';
-  setLanguage('fr');
-  expect(markHints(writesIn(text))).toEqual([expect.stringMatching(/n’a pas de \{value\}.* title=\{value\} dans/)]);
+test('a line that is still being typed has no write', () => {
   expect(writesIn('POST web:80/b -d')).toEqual([]);
 });
 

@@ -1,5 +1,5 @@
 /** What the Resilience page shows of the audit, and what it must ask for again. Pure. */
-import { isMarked, isWrite, markHint } from '#core/compose/workload/marked-request.ts';
+import { isMarked, isWrite } from '#core/compose/workload/marked-request.ts';
 import { parseRequests } from '#core/compose/workload/parse-requests.ts';
 import type { RequestSpec } from '#core/shared/input/request-spec.ts';
 import { isAuditScope } from '#core/compose/resilience/audit/summary.ts';
@@ -21,10 +21,6 @@ export function requestsIn(text: string): RequestSpec[] {
 }
 
 export const writesIn = (text: string): RequestSpec[] => requestsIn(text).filter(isWrite);
-
-export const markHints = (writes: readonly RequestSpec[]): string[] => [
-  ...new Set(writes.flatMap((write) => markHint(write, t) ?? [])),
-];
 
 /** Why these reads cannot be used; null if they can. */
 export const readsProblem = (reads: readonly RequestSpec[], requests: readonly RequestSpec[]): string | null =>

@@ -40,15 +40,8 @@ export const endLearning = ({ rate }: TrialOptions = {}): Promise<unknown> =>
 export const skipLogin = (): Promise<unknown> => callPanel('learning.renew', { hasLoggedIn: false });
 export const forgetLearned = (): Promise<unknown> => callPanel('learning.forget', undefined);
 
-/** A write is listed with its steps, so to choose it is to consent to them too. */
-export const toggleLearned = ({ label, isChosen, steps }: LearnedRequest, options: TrialOptions): Promise<unknown> =>
-  callPanel('learning.choose', {
-    ...options,
-    label,
-    isChosen: !isChosen,
-    steps: steps.map((step) => step.label),
-    outside: 'ask',
-  });
+export const toggleLearned = ({ label, isChosen }: LearnedRequest, options: TrialOptions): Promise<unknown> =>
+  callPanel('learning.choose', { ...options, label, isChosen: !isChosen });
 
 export const chosenIn = (state: LearningState | null): LearnedRequest[] =>
   state?.requests.filter(({ isChosen }) => isChosen) ?? [];

@@ -143,8 +143,8 @@ export const setInput = (name: InputName, text: string): void =>
   }));
 
 /** Shows the steps with these inputs, and no others. */
-export const prepareTest = (inputs: ByInput, isOnCopy: boolean): void =>
-  store.setState({ ...UNTOUCHED, inputs, isOnCopy, tab: 'test', isSetupOpen: true });
+export const prepareTest = (inputs: ByInput): void =>
+  store.setState({ ...UNTOUCHED, inputs, tab: 'test', isSetupOpen: true });
 
 /** What each input adds to a run. A parser throws if its text is invalid. */
 const PARSERS: Record<InputName, (text: string) => Partial<ResilienceStart>> = {
@@ -219,11 +219,14 @@ export async function startResilience(checks: Checks, retested: readonly string[
   if (started !== undefined) store.setState({ retested, lacking: [], isSetupOpen: false });
 }
 
+const isAudited = (weaknesses: readonly ReportedWeakness[]): boolean =>
+  weaknesses.some(({ proof, race }) => (proof ?? race) !== undefined);
+
 /** Applies the user's edits, and repeats the checks that showed the finding. */
 export async function retest(report: ResilienceReport, finding: Finding): Promise<void> {
   const { writes, weaknesses } = finding;
   // What was found on a copy is never retested on the user's own data without a new choice.
-  const needsCopy = writes !== undefined || report.sandbox !== undefined;
+  const needsCopy = writes !== undefined || report.sandbox !== undefined || isAudited(weaknesses);
   const learned = seenWrites().map(({ label }) => label);
   const pasted = workloadOf(writesIn(requestsText(store.getState())), []).writes;
   const hasPasted = pasted.length > 0;
@@ -246,8 +249,7 @@ function hasRequestsOf(report: ResilienceReport, weaknesses: readonly ReportedWe
   const lacksRequests =
     lastRequests(state) === null && !requests?.trim() && har === null && chosenLearned().length === 0;
   // Without its reads, a run could not count the writes again. A learned write brings its own.
-  const isAudited = weaknesses.some(({ proof, race }) => (proof ?? race) !== undefined);
-  const lacksReads = isAudited && usedReads(report) && !reads?.trim() && !hasLearnedWrite();
+  const lacksReads = isAudited(weaknesses) && usedReads(report) && !reads?.trim() && !hasLearnedWrite();
   if (lacksRequests) reject('requests', t('resilience.requests-again'));
   if (lacksReads) reject('reads', t('resilience.reads-again'));
   if (lacksRequests || lacksReads) setOnCopy(false);

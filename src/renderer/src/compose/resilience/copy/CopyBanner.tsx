@@ -1,18 +1,22 @@
-/** States on every page that a copy runs in the project's place, and offers to delete it. */
+/** States on every page that it shows a copy of the project, and offers to delete it. */
 import { Button } from '@mantine/core';
+import { useEffect } from 'react';
 import { onSingleClick } from '../../../shared/event-handlers.ts';
 import { useRunningTest } from '../../../shared/parts/RunningTest.tsx';
 import { useCluster } from '../../../shared/stores/cluster-store.ts';
 import { t } from '../../messages/i18n.ts';
+import { followLearning, useLearning } from '../learning-store.ts';
 import { deleteCopy, isSwitching, useCopy, useHasCopy } from './copy-store.ts';
 
 export function CopyBanner() {
   const project = useCluster((snapshot) => snapshot.project?.name ?? '');
   const [isOpen, isBusy, test] = [useHasCopy(), useCopy(isSwitching), useRunningTest()];
+  const phase = useLearning()?.phase ?? 'idle';
+  useEffect(() => (isOpen ? followLearning() : undefined), [isOpen]);
   if (!isOpen || isBusy) return null;
   return (
     <div className="banner between" data-tone="asked">
-      <span>{t('resilience.on-copy.open', { project })}</span>
+      <span>{t('resilience.on-copy.open', { project, phase })}</span>
       <Button
         disabled={test !== undefined}
         title={t('resilience.on-copy.delete-hint')}

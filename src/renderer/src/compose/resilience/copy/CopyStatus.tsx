@@ -4,6 +4,7 @@ import { onSingleClick } from '../../../shared/event-handlers.ts';
 import { useCluster, useProgress } from '../../../shared/stores/cluster-store.ts';
 import { EmptyState } from '../../../shared/ui/layout.tsx';
 import { t } from '../../messages/i18n.ts';
+import { translate } from '../resilience-view.ts';
 import { deleteCopy, useCopy, useHasCopy } from './copy-store.ts';
 
 export function CopyProgress() {
@@ -20,7 +21,7 @@ export function CopyProgress() {
 }
 
 export function CopyOutcome() {
-  const { step, project, failure } = useCopy((copy) => copy);
+  const { outcome, project, failure } = useCopy((copy) => copy);
   const isOfOpenProject = useCluster((snapshot) => (snapshot.project?.name ?? project) === project);
   const isOpen = useHasCopy();
   if (!isOfOpenProject) return null;
@@ -30,9 +31,9 @@ export function CopyOutcome() {
         <strong>{failure.what}</strong> {failure.todo}
       </div>
     );
-  return step !== 'deleted' || isOpen ? null : (
+  return outcome.length === 0 || isOpen ? null : (
     <p className="alert" data-tone="ok" role="status">
-      {t('resilience.on-copy.deleted')}
+      {outcome.map((one) => `${translate(one)}.`).join(' ')}
     </p>
   );
 }

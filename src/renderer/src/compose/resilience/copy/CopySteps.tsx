@@ -1,14 +1,16 @@
 /** The parts of the steps that belong to a test on a copy. */
-import { Button, Loader } from '@mantine/core';
+import { Button, Checkbox, Loader } from '@mantine/core';
 import type { LearningState } from '#contract/learning-schema.ts';
 import type { SeenWrite } from '#contract/sandbox-schema.ts';
+import { callPanel } from '../../../shared/actions.ts';
 import { onSingleClick } from '../../../shared/event-handlers.ts';
 import { Table } from '../../../shared/ui/Table.tsx';
 import { t } from '../../messages/i18n.ts';
 import { startLearning } from '../learning-store.ts';
 import { useResilience } from '../resilience-store.ts';
 import { Capturing } from '../setup/LearnedRequests.tsx';
-import { prepareCopy, useHasCopy } from './copy-store.ts';
+import { translate } from '../resilience-view.ts';
+import { choose, prepareCopy, useCopy, useHasCopy } from './copy-store.ts';
 import type { PlanSentences } from './use-copy-plan.ts';
 
 async function learnOnCopy(): Promise<void> {
@@ -34,6 +36,7 @@ export function CopyControls({ plan, learning, isNext }: Props) {
   return (
     <>
       {plan.notes.length > 0 && <p>{plan.notes.join(' ')}</p>}
+      {!isOpen && <Choices losses={plan.losses} />}
       {lacking.length > 0 && (
         <p className="dotted" data-tone="retry" role="status">
           {t('resilience.on-copy.lacking', { names: lacking.join(', ') })}
@@ -41,13 +44,44 @@ export function CopyControls({ plan, learning, isNext }: Props) {
       )}
       {learning.phase === 'idle' ? (
         <div className="row">
-          <Button variant={isNext ? 'filled' : 'default'} onClick={onSingleClick(learnOnCopy)}>
+          <Button
+            variant={isNext ? 'filled' : 'default'}
+            disabled={!plan.isAccepted}
+            onClick={onSingleClick(learnOnCopy)}
+          >
             {t(isOpen ? 'resilience.on-copy.again' : 'resilience.on-copy.start')}
           </Button>
         </div>
       ) : (
-        <Capturing state={learning} />
+        <Capturing state={learning}>
+          <Button onClick={onSingleClick(() => callPanel('learning.end', undefined))}>
+            {translate({ text: 'resilience.learn.done' })}
+          </Button>
+        </Capturing>
       )}
+    </>
+  );
+}
+
+function Choices({ losses }: { losses: readonly string[] }) {
+  const { allowsOutside = false, acceptsLoss = false } = useCopy(({ choices }) => choices);
+  return (
+    <>
+      {losses.length > 0 && (
+        <div className="alert stack" data-tone="retry" role="alert">
+          {losses.join(' ')}
+          <Checkbox
+            label={t('resilience.on-copy.accept-loss')}
+            checked={acceptsLoss}
+            onChange={() => choose({ acceptsLoss: !acceptsLoss })}
+          />
+        </div>
+      )}
+      <Checkbox
+        label={t('resilience.on-copy.allow-outside')}
+        checked={allowsOutside}
+        onChange={() => choose({ allowsOutside: !allowsOutside })}
+      />
     </>
   );
 }

@@ -4,6 +4,7 @@ import { createStore } from 'zustand/vanilla';
 import { toOrreryError } from '#protocol/errors.ts';
 import type { CopyRequest } from '#contract/copy-schema.ts';
 import type { SeenWrite } from '#contract/sandbox-schema.ts';
+import type { ResilienceMessage } from '#core/compose/resilience/message.ts';
 import { getClient } from '../../../shared/bridge.ts';
 import { describeFailure } from '../../../shared/messages/describe-error.ts';
 import { clusterStore, useCluster } from '../../../shared/stores/cluster-store.ts';
@@ -11,14 +12,22 @@ import { addFeed, keepReading } from '../../../shared/stores/feeds.ts';
 
 type Copy = {
   /** During `opening` and `closing`, no project is open for a moment. */
-  step: 'opening' | 'closing' | 'deleted' | null;
+  step: 'opening' | 'closing' | null;
   project: string;
   /** Shown on the page, because the change of the open project clears all notifications. */
   failure: ReturnType<typeof describeFailure> | null;
+  /** What was checked of the original when the last copy was deleted. */
+  outcome: ResilienceMessage[];
   seen: SeenWrite[];
+  /** The user's choices for the next copy. Neither outlasts it. */
+  choices: Choices;
 };
+type Choices = Pick<CopyRequest, 'allowsOutside' | 'acceptsLoss'>;
 
-const store = createStore<Copy>(() => ({ step: null, project: '', failure: null, seen: [] }));
+const store = createStore<Copy>(() => ({ step: null, project: '', failure: null, outcome: [], seen: [], choices: {} }));
+
+export const choose = (choice: Choices): void =>
+  store.setState(({ choices }) => ({ choices: { ...choices, ...choice } }));
 
 export const useCopy = <T>(select: (state: Copy) => T): T => useStore(store, select);
 export const seenWrites = (): SeenWrite[] => store.getState().seen;
@@ -40,15 +49,15 @@ export function followWrites(): void {
 export const copyRequest = (name: string): CopyRequest => ({ project: { name }, update: true });
 
 /** Resolves with whether `work` succeeded. */
-async function during(step: Copy['step'], after: Copy['step'], work: (name: string) => Promise<unknown>) {
+async function during(step: Copy['step'], work: (name: string) => Promise<unknown>) {
   const project = clusterStore.getState().snapshot.project?.name ?? store.getState().project;
-  store.setState({ step, project, failure: null });
+  store.setState({ step, project, failure: null, outcome: [] });
   // A cancelled opening fails after the closing has begun.
   const end = (state: Partial<Copy>): void => store.setState((now) => (now.step === step ? state : {}));
   try {
     await work(project);
     const isCurrent = store.getState().step === step;
-    end({ step: after });
+    end({ step: null });
     return isCurrent;
   } catch (error) {
     end({ step: null, failure: describeFailure(toOrreryError(error, 'Orrery')) });
@@ -58,11 +67,13 @@ async function during(step: Copy['step'], after: Copy['step'], work: (name: stri
 
 /** Opens a copy unless one is open, and forgets its earlier writes. Resolves with whether it is ready. */
 export const prepareCopy = (): Promise<boolean> =>
-  during('opening', null, async (name) => {
-    if (!hasCopy()) await getClient().call('copy.open', copyRequest(name));
+  during('opening', async (name) => {
+    const { choices } = store.getState();
+    store.setState({ choices: {} });
+    if (!hasCopy()) await getClient().call('copy.open', { ...copyRequest(name), ...choices });
     await getClient().call('sandbox.prepare', {});
   });
 
 /** Also cancels an opening. */
 export const deleteCopy = (): Promise<boolean> =>
-  during('closing', 'deleted', () => getClient().call('copy.close', undefined));
+  during('closing', async () => store.setState({ outcome: await getClient().call('copy.close', undefined) }));

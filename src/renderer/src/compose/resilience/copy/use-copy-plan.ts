@@ -5,10 +5,13 @@ import { getClient } from '../../../shared/bridge.ts';
 import { describeFailure } from '../../../shared/messages/describe-error.ts';
 import { useCluster, useProgress } from '../../../shared/stores/cluster-store.ts';
 import { translate } from '../resilience-view.ts';
-import { copyRequest, useHasCopy } from './copy-store.ts';
+import { copyRequest, useCopy, useHasCopy } from './copy-store.ts';
 
-/** Whole sentences: what a copy would stop and lose, and why there can be none. */
-export type PlanSentences = { notes: string[]; refusals: string[] };
+/** Whole sentences: what a copy would interrupt and lose, and why there can be none. */
+type Sentences = Record<'notes' | 'losses' | 'refusals', string[]>;
+export type PlanSentences = Sentences & { isAccepted: boolean };
+
+const NONE: Sentences = { notes: [], losses: [], refusals: [] };
 
 const sentences = (messages: readonly ResilienceMessage[]): string[] => [
   ...new Set(messages.map((one) => `${translate(one)}.`)),
@@ -18,18 +21,22 @@ const sentences = (messages: readonly ResilienceMessage[]): string[] => [
 export function useCopyPlan(isWanted: boolean): PlanSentences | null {
   const name = useCluster(({ phase, project }) => (phase === 'running' ? project?.name : undefined));
   const [isOpen, isOpening] = [useHasCopy(), useProgress()?.step === 'opening'];
-  const [plan, setPlan] = useState<PlanSentences | null>(null);
+  const [plan, setPlan] = useState<Sentences | null>(null);
+  const acceptsLoss = useCopy(({ choices }) => choices.acceptsLoss === true);
   useEffect(() => {
     if (!isWanted || isOpen || isOpening || name === undefined) return undefined;
     const leaving = new AbortController();
     getClient()
       .call('copy.plan', copyRequest(name), { signal: leaving.signal })
-      .then(({ notes, refusals }) => setPlan({ notes: sentences(notes), refusals: sentences(refusals) }))
+      .then(({ notes, losses, refusals }) =>
+        setPlan({ notes: sentences(notes), losses: sentences(losses), refusals: sentences(refusals) }),
+      )
       .catch((error: unknown) => {
         if (!leaving.signal.aborted)
-          setPlan({ notes: [], refusals: [describeFailure(toOrreryError(error, 'Orrery')).what] });
+          setPlan({ ...NONE, refusals: [describeFailure(toOrreryError(error, 'Orrery')).what] });
       });
     return () => leaving.abort();
   }, [isWanted, isOpen, isOpening, name]);
-  return isOpen ? { notes: [], refusals: [] } : plan;
+  const shown = isOpen ? NONE : plan;
+  return shown && { ...shown, isAccepted: shown.refusals.length === 0 && (shown.losses.length === 0 || acceptsLoss) };
 }

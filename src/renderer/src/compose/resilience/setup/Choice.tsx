@@ -2,7 +2,7 @@
 import { Button, Checkbox } from '@mantine/core';
 import { useSessionStorage } from '@mantine/hooks';
 import { FAULT_NAMES, type AnyFault } from '#core/compose/resilience/recording/events.ts';
-import { sandboxFaults } from '#core/compose/resilience/planning/sandbox-faults.ts';
+import { isOutage, sandboxFaults } from '#core/compose/resilience/planning/sandbox-faults.ts';
 import { t } from '../../messages/i18n.ts';
 import type { Checks } from '../retest.ts';
 import styles from './setup.module.css';
@@ -29,12 +29,12 @@ export const chooseFaults = (project: string, faults: readonly AnyFault[]): void
   sessionStorage.setItem(storageKey(project), JSON.stringify(ALL_FAULTS.filter((other) => !faults.includes(other))));
 
 function faultsToRun(chosen: readonly AnyFault[], isOnCopy: boolean): Omit<Checks, 'only'> {
-  if (!isOnCopy) return { faults: FAULT_NAMES.filter((fault) => chosen.includes(fault)) };
+  if (!isOnCopy) return { faults: chosen.filter(isOutage) };
   const { ofWrites, underTraffic } = sandboxFaults(chosen);
   return { faults: underTraffic, sandbox: { faults: ofWrites, writes: [] } };
 }
 
-/** `twice`, `kill` and `pair` are offered only if a request writes, and `pair` only on a copy. */
+/** `twice`, `kill` and `pair` are offered only if the run sends a write. */
 export function useChoice(
   project: string,
   connections: readonly string[],
@@ -49,9 +49,7 @@ export function useChoice(
   });
   const isSelected = (name: string): boolean => changed.includes(name) === thirdParties.includes(name);
   const edges = [...connections, ...thirdParties];
-  const faults = ALL_FAULTS.filter((fault) =>
-    fault === 'pair' ? hasWrites && isOnCopy : (fault !== 'kill' && fault !== 'twice') || hasWrites,
-  );
+  const faults = ALL_FAULTS.filter((fault) => hasWrites || isOutage(fault));
   const [areFaultsDefault, selected] = [faults.every(isSelected), edges.filter(isSelected)];
   const areEdgesDefault = !edges.some((edge) => changed.includes(edge));
   return {

@@ -8,7 +8,6 @@ import { t } from '../../messages/i18n.ts';
 import { endLearning, forgetLearned, skipLogin, startLearning, toggleLearned, useLearning } from '../learning-store.ts';
 import { withTrialOptions } from '../resilience-store.ts';
 import { translate } from '../resilience-view.ts';
-import styles from './setup.module.css';
 
 const text = (key: string): string => translate({ text: `resilience.learn.${key}` });
 
@@ -25,31 +24,18 @@ export function LoginRequest() {
 }
 
 export function LearnedRequests({ state, pastedWrites }: { state: LearningState; pastedWrites: readonly string[] }) {
-  const listed = state.requests.filter(({ isStep }) => !isStep);
-  const [writes, reads] = [listed.filter(({ isWrite }) => isWrite), listed.filter(({ isWrite }) => !isWrite)];
-  const row = (request: LearnedRequest) => (
-    <Request key={request.label} request={request} isDisabled={state.phase !== 'idle'} />
-  );
+  const reads = state.requests.filter(({ isWrite }) => !isWrite);
+  const writes = [...pastedWrites, ...state.requests.flatMap(({ isWrite, label }) => (isWrite ? label : []))];
   return (
     <div className="stack" role="group" aria-label={text('list')}>
-      {writes.length > 0 && <p className="dim">{t('resilience.step.choose-text')}</p>}
-      {writes.length + pastedWrites.length === 0 && <p className="dim">{t('resilience.step.choose-none')}</p>}
-      {pastedWrites.map((label) => (
-        <p key={label}>
-          <span className="mono">{label}</span> <span className="dim">{t('resilience.pasted')}</span>
-        </p>
+      {reads.length === 0 && <p className="dim">{t('resilience.step.choose-none')}</p>}
+      {reads.map((request) => (
+        <Request key={request.label} request={request} isDisabled={state.phase !== 'idle'} />
       ))}
-      {writes.map(row)}
-      {reads.length > 0 && (
-        <details>
-          <summary>
-            {t('resilience.learned-reads', {
-              count: reads.length,
-              chosen: reads.filter(({ isChosen }) => isChosen).length,
-            })}
-          </summary>
-          <div className="stack">{reads.map(row)}</div>
-        </details>
+      {writes.length > 0 && (
+        <p className="dotted" data-tone="retry">
+          {t('resilience.step.choose-text', { names: writes.join(', ') })}
+        </p>
       )}
       {state.notes.map(translate).map((note) => (
         <p key={note} className="dim small">
@@ -109,36 +95,21 @@ export function Capturing({ state: { phase, addresses }, children }: { state: Le
 }
 
 function Request({ request, isDisabled }: { request: LearnedRequest; isDisabled: boolean }) {
-  const { label, isChosen, isRejected, overwrites, said, steps } = request;
-  // The heading says that these are writes.
-  const remarks = said.filter((one) => one.text !== 'resilience.learn.write');
+  const { label, isChosen, isRejected, said } = request;
   const [isPending, startToggle] = useTransition();
   const toggle = (): void => startToggle(() => withTrialOptions((options) => toggleLearned(request, options)));
   return (
-    <div>
-      <Checkbox
-        checked={isChosen}
-        indeterminate={isPending}
-        disabled={isDisabled}
-        onChange={toggle}
-        label={<span className="mono outcome">{label}</span>}
-        description={
-          <span className="outcome" data-tone={overwrites || isRejected ? 'retry' : 'dim'}>
-            {joinMessages(remarks, translate)}
-          </span>
-        }
-      />
-      {steps.length > 0 && (
-        <ol className={styles['preparation']} aria-label={t('resilience.preparation', { label })}>
-          {[...steps.entries()].map(([index, step]) => (
-            <li key={index} className="row">
-              <span className="dim">{t('resilience.preparation.step', { number: index + 1 })}</span>
-              <span className="mono">{step.label}</span>
-              {step.isWrite && <span className="dim">{t('resilience.preparation.writes')}</span>}
-            </li>
-          ))}
-        </ol>
-      )}
-    </div>
+    <Checkbox
+      checked={isChosen}
+      indeterminate={isPending}
+      disabled={isDisabled}
+      onChange={toggle}
+      label={<span className="mono outcome">{label}</span>}
+      description={
+        <span className="outcome" data-tone={isRejected ? 'retry' : 'dim'}>
+          {joinMessages(said, translate)}
+        </span>
+      }
+    />
   );
 }

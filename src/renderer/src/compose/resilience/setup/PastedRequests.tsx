@@ -5,7 +5,6 @@ import { describeSkipped } from '#core/compose/resilience/facts/preflight.ts';
 import { withErrorNotice } from '../../../shared/actions.ts';
 import { fireAndForget } from '../../../shared/event-handlers.ts';
 import { t } from '../../messages/i18n.ts';
-import { markHints, writesIn } from '../audit-view.ts';
 import {
   closeHar,
   linesOf,
@@ -19,7 +18,7 @@ import {
 import { translate } from '../resilience-view.ts';
 import { Input } from './Input.tsx';
 
-export function PastedRequests({ isOnCopy }: { isOnCopy: boolean }) {
+export function PastedRequests() {
   const { isPasting, inputs, har } = useResilience((resilience) => resilience);
   const requests = useResilience(requestsText);
   const linkCount = useProjectState()?.offer?.links.length ?? 0;
@@ -39,11 +38,6 @@ export function PastedRequests({ isOnCopy }: { isOnCopy: boolean }) {
             aria-label={t('resilience.requests')}
             placeholder={t('resilience.requests-hint', { mark: '{value}' })}
           />
-          {markHints(isOnCopy ? [] : writesIn(requests)).map((hint) => (
-            <p key={hint} className="dotted" data-tone="retry">
-              {hint}
-            </p>
-          ))}
           <div className="row">
             <HarButton />
             {har !== null && (

@@ -32,7 +32,7 @@ export function Review({ workload, isOnCopy, isNext, isReady }: Props) {
   const nodes = useCluster((snapshot) => snapshot.nodes);
   const areOptionsOpen = useResilience((resilience) => resilience.areOptionsOpen);
   const known = [...(useProjectState()?.report?.rows ?? []), ...allConnections()];
-  const [connections, writes] = [connectionsOf(known, nodes), workload.writes.length];
+  const [connections, writes] = [connectionsOf(known, nodes), isOnCopy ? workload.writes.length : 0];
   const names = [...new Set(connections.map(edgeText))];
   const choice = useChoice(project, names, thirdPartiesOf(known, nodes), { hasWrites: writes > 0, isOnCopy });
   const { checks, selected, isSelected } = choice;
@@ -40,7 +40,7 @@ export function Review({ workload, isOnCopy, isNext, isReady }: Props) {
   const { restarted, ms: trafficMs } = previewRun({
     connections: connections.filter((one) => isSelected(edgeText(one))),
     faults: checks.faults,
-    writes: isOnCopy ? Math.min(writes, 1) : writes,
+    writes: Math.min(writes, 1),
   });
   const ms = (checks.faults.length > 0 ? trafficMs : 0) + experimentsMs(checks, writes);
   // Before any connection has been seen, a run can still start, and finds them.
@@ -62,11 +62,7 @@ export function Review({ workload, isOnCopy, isNext, isReady }: Props) {
               <p className="dim">{faultNames}</p>
             </Field>
             <Field name={t('resilience.plan.restarts')}>
-              <Restarts
-                restarted={restarted}
-                mayRestart={faults.some((fault) => fault !== 'twice')}
-                isKnown={isKnown}
-              />
+              <Restarts restarted={restarted} mayRestart={faults.length > 0} isKnown={isKnown} />
             </Field>
           </>
         )}
@@ -125,24 +121,14 @@ function Restarts({ restarted, mayRestart, isKnown }: RestartsProps) {
   );
 }
 
-function Sends({ workload: { writes, reads } }: { workload: Workload }) {
-  const rate = useResilience(({ inputs }) => inputs.rate?.trim());
-  const counts = { writes: writes.length, reads: reads.length };
+function Sends({ workload: { reads } }: { workload: Workload }) {
+  const rate = useResilience(({ inputs }) => inputs.rate?.trim()) || 'default';
   return (
     <>
       <p>
-        {t(writes.length + reads.length === 0 ? 'resilience.plan.pages' : 'resilience.plan.requests', {
-          ...counts,
-          rate: rate || 'default',
-        })}
+        {t(reads.length === 0 ? 'resilience.plan.pages' : 'resilience.plan.requests', { reads: reads.length, rate })}
       </p>
-      {writes.length === 0 ? (
-        <p className="dim">{t('resilience.plan.no-write')}</p>
-      ) : (
-        <p className="dotted" data-tone="retry">
-          {t('resilience.plan.writes-stay')}
-        </p>
-      )}
+      <p className="dim">{t('resilience.plan.no-write')}</p>
     </>
   );
 }

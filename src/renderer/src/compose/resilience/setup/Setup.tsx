@@ -13,7 +13,7 @@ import { LearnedRequests, LearningControls } from './LearnedRequests.tsx';
 import { PastedRequests } from './PastedRequests.tsx';
 import { ProjectMap } from './ProjectMap.tsx';
 import { Review } from './Review.tsx';
-import { learnedOnCopy, workloadOf, type Workload } from './workload.ts';
+import { learnedOnCopy, workloadOf } from './workload.ts';
 import styles from './setup.module.css';
 
 export function Setup() {
@@ -28,10 +28,9 @@ export function Setup() {
     pasted,
     isOnCopy ? learnedOnCopy(isOpen ? learning.requests : [], seen) : chosenIn(learning),
   );
-  const current = isOnCopy ? (workload.writes.length > 0 ? 'run' : 'use') : stepOf(learning, workload, pasted.length);
+  const current = isOnCopy ? (workload.writes.length > 0 ? 'run' : 'use') : stepOf(learning, pasted.length);
   const pastedWrites = workloadOf(pasted, []).writes;
-  const hasRequests = workload.writes.length + workload.reads.length > 0;
-  const isReady = isOnCopy ? plan?.refusals.length === 0 && hasRequests : learning.phase === 'idle';
+  const isReady = isOnCopy ? plan?.isAccepted === true : learning.phase === 'idle' && pastedWrites.length === 0;
   return (
     <div className={styles['setup']}>
       <ol className={styles['steps']}>
@@ -43,7 +42,7 @@ export function Setup() {
           ) : (
             <LearningControls state={learning} isNext={current === 'use'} />
           )}
-          <PastedRequests isOnCopy={isOnCopy} />
+          <PastedRequests />
         </Step>
         <Step name={isOnCopy ? 'writes' : 'choose'} current={current}>
           {isOnCopy ? (
@@ -62,10 +61,8 @@ export function Setup() {
 }
 
 /** The user's next step towards a test of the project itself. */
-function stepOf({ phase, requests }: LearningState, { writes }: Workload, pasted: number): StepName {
-  if (phase === 'capturing' || pasted + requests.length === 0) return 'use';
-  return writes.length === 0 && requests.some(({ isWrite, isRejected }) => isWrite && !isRejected) ? 'choose' : 'run';
-}
+const stepOf = ({ phase, requests }: LearningState, pasted: number): StepName =>
+  phase === 'capturing' || pasted + requests.length === 0 ? 'use' : 'run';
 
 function Target({ isOnCopy, isDisabled }: { isOnCopy: boolean; isDisabled: boolean }) {
   return (

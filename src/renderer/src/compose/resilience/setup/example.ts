@@ -9,7 +9,6 @@ export type ExampleTest = {
   name: 'orders' | 'tickets';
   faults: AnyFault[];
   inputs: Parameters<typeof prepareTest>[0];
-  isOnCopy: boolean;
 };
 
 export const EXAMPLE_TESTS: readonly ExampleTest[] = [
@@ -17,24 +16,22 @@ export const EXAMPLE_TESTS: readonly ExampleTest[] = [
     name: 'orders',
     faults: ['cut', 'twice', 'pair'],
     inputs: { requests: 'POST web:8000/order\nPOST web:8000/pay\nPOST web:8000/cancel' },
-    isOnCopy: true,
   },
-  // It keeps its bookings in memory, which a sandbox cannot restore.
+  // It keeps its bookings in memory, which cannot be restored, so they are counted through a read.
   {
     name: 'tickets',
     faults: ['cut'],
     inputs: { requests: 'POST web:8000/buy?name={value}', reads: 'GET web:8000/bookings?name={value}' },
-    isOnCopy: false,
   },
 ];
 
 /** Opens the example with its test filled in. The user starts it. */
-export async function openExampleTest({ name, faults, inputs, isOnCopy }: ExampleTest): Promise<void> {
+export async function openExampleTest({ name, faults, inputs }: ExampleTest): Promise<void> {
   const path = await callPanel('projects.example-folder', { name });
   if (path === undefined || !(await openProject({ path }))) return;
   const project = (await callPanel('cluster.picture', undefined))?.project;
   if (!project) return;
   chooseFaults(project.name, faults);
-  prepareTest(inputs, isOnCopy);
+  prepareTest(inputs);
   openPage('resilience');
 }

@@ -1,10 +1,10 @@
 /** Stops the original's containers and starts them again, in Compose's order and with its hooks. Never recreates one. */
 import { OrreryError } from '#protocol/errors.ts';
 import type { OriginalContainer } from '#core/shared/services/original.ts';
-import { pause } from '../../../shared/engine/concurrency.ts';
-import { outcomesOf } from '../../project/container-actions.ts';
-import { hooksOfProject } from '../../project/service-hooks.ts';
-import type { CopyEngine } from './copy-engine.ts';
+import { pause } from '../../../../shared/engine/concurrency.ts';
+import { outcomesOf } from '../../../project/container-actions.ts';
+import { hooksOfProject } from '../../../project/service-hooks.ts';
+import type { CopyEngine } from '../copy-engine.ts';
 
 /** After this long, a container starts although a dependency is not healthy. */
 const HEALTHY_WITHIN_MS = 120_000;

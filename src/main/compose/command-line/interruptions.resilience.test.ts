@@ -1,0 +1,55 @@
+/** Whenever and however a run ends, the smoke test has ended before the original is back, with all that it had in memory. */
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { RUN_LIMIT_MS } from '../resilience/weak-project.testing.ts';
+import { Notebook } from './notebook.testing.ts';
+
+const SLOW = { tags: ['slow'], timeout: RUN_LIMIT_MS };
+const project = new Notebook(1);
+
+beforeAll(() => project.start(), RUN_LIMIT_MS);
+afterAll(() => project.remove(), RUN_LIMIT_MS);
+
+/** The line after which the signal is sent. Progress lines can be skipped, so some stages have several. */
+const STAGES = {
+  'the original is read': /^(?:pausing|copying|resuming)/m,
+  'the copy starts': /Start|^waiting until/m,
+  'the smoke test runs': /^ +POST web:8000/m,
+  'a fault is injected': /^1 of \d+ +refused/m,
+  'the copy is deleted': /^deleting the copy/m,
+};
+const CASES = (['SIGINT', 'SIGHUP', 'SIGKILL'] as const).flatMap((signal) =>
+  Object.entries(STAGES).map(([stage, line]) => [signal, stage, line] as const),
+);
+
+test.for(CASES)('%s while %s', SLOW, async ([signal, stage, line]) => {
+  // A command that fails leads straight to the deletion.
+  const command = {
+    'the smoke test runs': `${project.smoke} endless`,
+    'the copy is deleted': `${project.smoke} && exit 1`,
+  }[stage];
+  const workload = command === undefined ? ['--request', 'GET web:8000/notes'] : ['--learn-from', command];
+  const { child, until, ended } = project.run(...workload, '--faults', 'refused');
+  await until(line);
+  child.kill(signal);
+  expect((await ended).code).toBe(signal === 'SIGKILL' ? null : 3);
+  await project.expectUntouched();
+});
+
+test('another client ends the run by name, and loses no acknowledged write', SLOW, async () => {
+  const { until, ended } = project.run('--learn-from', `${project.smoke} endless`);
+  await until(STAGES['the smoke test runs']);
+  expect(await project.send('POST', '?text=mine')).toBe('down');
+  const { code, err } = await ended;
+  expect([code, err]).toEqual([
+    1,
+    expect.stringMatching(`sandbox-refused.*\\(process ${process.pid}\\) uses web:8000`),
+  ]);
+  await project.expectUntouched();
+});
+
+test('a script that removes the original is reported', SLOW, async () => {
+  const command = `PATH=${process.env['PATH']} docker rm --force ${project.name}-store-1`;
+  const { code, err } = await project.run('--learn-from', command).ended;
+  expect([code, err]).toEqual([1, expect.stringContaining(`before the test: ${project.name}-store-1 was removed`)]);
+  expect(err).not.toContain('runs as before');
+});

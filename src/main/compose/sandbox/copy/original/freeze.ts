@@ -1,0 +1,95 @@
+/**
+ * Freezes the original's containers and thaws them. Unlike a stop, that keeps their memory, processes and open
+ * connections. Off their networks, they hold no port, and nothing can queue a request for them.
+ */
+import { messageOf, toOrreryError } from '#protocol/errors.ts';
+import { addressNumber } from '#core/compose/sandbox/copy/networks.ts';
+import type { Endpoint, OriginalContainer } from '#core/shared/services/original.ts';
+import { pause, settleAll } from '../../../../shared/engine/concurrency.ts';
+import type { Frozen } from '../../../../shared/engine/docker/docker-engine-copies.ts';
+import type { CopyEngine } from '../copy-engine.ts';
+
+/** How many free addresses below a container's own are filled, at most. */
+const GAPS_MAX = 32;
+/** An engine in a virtual machine gives a port of the host back with a delay. */
+const [PORT_RETRY_MS, PORT_TRIES] = [200, 25];
+
+export async function whenPortsAreFree<Result>(work: () => Promise<Result>): Promise<Result> {
+  for (let tries = 1; ; tries += 1) {
+    try {
+      return await work();
+    } catch (error) {
+      if (tries === PORT_TRIES || toOrreryError(error).code !== 'port-taken') throw error;
+      await pause(PORT_RETRY_MS);
+    }
+  }
+}
+
+/** Returns the ids of the containers that were between two restarts, and so could not be paused. */
+export async function freeze({ docker, networks }: CopyEngine, containers: readonly Frozen[]): Promise<string[]> {
+  const restarting: string[] = [];
+  const pauseOne = ({ id }: Frozen): Promise<unknown> =>
+    docker.act(id, id, 'pause').catch((error: unknown) => {
+      if (!/is (?:restarting|not running)/.test(messageOf(error))) throw error;
+      restarting.push(id);
+    });
+  // All are paused first, so that none sees another disappear.
+  await settleAll(containers.map(pauseOne));
+  await settleAll(
+    containers.map(async ({ id, endpoints }) => {
+      for (const { network } of restarting.includes(id) ? [] : endpoints) await networks.disconnect(id, network);
+    }),
+  );
+  return restarting;
+}
+
+/** `failures` has what could not be undone, and `moved` the containers whose address another one has taken. */
+export type Thawed = { failures: string[]; moved: string[] };
+
+/** Finishes whatever part of a freeze has happened to the `present` containers, also after a reboot. Starts none. */
+export async function thaw(
+  target: CopyEngine,
+  frozen: readonly Frozen[],
+  present: readonly OriginalContainer[],
+): Promise<Thawed> {
+  const thawed: Thawed = { failures: [], moved: [] };
+  const containers = present.filter(({ id }) => frozen.some((one) => one.id === id));
+  const wanted = containers.flatMap((container) =>
+    (frozen.find(({ id }) => id === container.id)?.endpoints ?? []).map((endpoint) => ({ container, endpoint })),
+  );
+  const failed =
+    ({ name }: OriginalContainer) =>
+    (error: unknown) =>
+      void thawed.failures.push(`${name}: ${messageOf(error).replace(/\.$/, '')}`);
+  const releases: (() => Promise<void>)[] = [];
+  // The engine assigns the lowest free address.
+  wanted.sort((a, b) => addressNumber(a.endpoint.address) - addressNumber(b.endpoint.address));
+  for (const { container, endpoint } of wanted) {
+    const address = await reconnect(target, container, endpoint, releases).catch(failed(container));
+    if (address && address !== endpoint.address) thawed.moved.push(container.name);
+  }
+  const paused = containers.filter(({ state }) => state === 'paused');
+  await Promise.all(paused.map((one) => target.docker.act(one.name, one.id, 'unpause').catch(failed(one))));
+  await Promise.allSettled(releases.map((release) => release()));
+  return thawed;
+}
+
+/** Returns the container's address. Open connections survive only at the old one, so placeholders take the gaps below it. */
+async function reconnect(
+  { networks, engine }: CopyEngine,
+  { id, endpoints, state }: OriginalContainer,
+  { network, address: wanted, settings }: Endpoint,
+  releases: (() => Promise<void>)[],
+): Promise<string> {
+  const current = endpoints.find((one) => one.network === network);
+  if (current && settings.Aliases.every((alias) => current.settings.Aliases.includes(alias))) return current.address;
+  // At a start, the engine connects a container without networks to its first one, but without its aliases.
+  if (current) await networks.disconnect(id, network);
+  for (;;) {
+    const address = await whenPortsAreFree(() => networks.connect(id, network, settings));
+    const isInGap = state === 'paused' && addressNumber(address) < addressNumber(wanted);
+    if (!isInGap || engine.taps === undefined || releases.length === GAPS_MAX) return address;
+    await networks.disconnect(id, network);
+    releases.push(await engine.taps.takeAddresses(network, [address]).catch(() => () => Promise.resolve()));
+  }
+}
