@@ -55,7 +55,6 @@ test('the double booking is two clicks from the start page @docker @resilience',
     await expect(kill).toBeHidden();
     await page.getByRole('textbox', { name: 'Requests to repeat' }).fill('POST web:8000/buy');
     await expect(kill).toBeVisible();
-    await expect(page.getByText('POST to web has no {value}')).toBeVisible();
   });
 
   await takeDown(page);
@@ -72,29 +71,23 @@ test('a learned write is tested, fixed and retested @docker @resilience', async 
   await panel.run('open', folder);
   const finding = page.getByRole('region', { name: 'Repeated write' });
 
-  await test.step('using the application fills in the map, and offers its write', async () => {
+  await test.step('using the application fills in the map, and lists its write', async () => {
     await page.getByRole('link', { name: 'Resilience' }).click();
-    await page.getByText('The project itself', { exact: true }).click();
-    await page.getByRole('button', { name: 'Learn requests' }).click();
+    await page.getByRole('button', { name: 'Start the sandbox' }).click();
     const site = await page.getByRole('link', { name: /^http:/ }).innerText();
     const form = { method: 'POST', body: new URLSearchParams({ name: 'Ada' }), headers: { accept: 'text/html' } };
     expect(await (await fetch(new URL('/buy', site), form)).text()).toContain('One seat for Ada');
     await expect(page.getByRole('img', { name: 'api → seats: Reached' })).toBeVisible();
     await page.getByRole('button', { name: 'Done' }).click();
-    const write = page.getByRole('checkbox', { name: 'POST web:8000/buy' });
-    await expect(write).not.toBeChecked();
-    await write.click();
-    await expect(write).toBeChecked();
+    await expect(page.getByRole('table', { name: 'Writes' })).toContainText('POST web:8000/buy');
+    await expect(page.getByText('The project’s usual ports lead to the original')).toBeVisible();
   });
 
-  await test.step('the summary follows the options', async () => {
-    const summary = page.getByRole('definition');
-    await expect(summary).toContainText([/^1 write/, /web → api/, /seats/, /minutes/]);
+  await test.step('without a store, the write is counted under traffic', async () => {
     await page.getByText('Options', { exact: true }).click();
     await page.getByRole('group', { name: 'Faults' }).getByRole('button', { name: 'All or none' }).click();
     await page.getByRole('checkbox', { name: 'Cut' }).check();
     for (const name of ['visitors → web', 'api → seats']) await page.getByRole('checkbox', { name }).uncheck();
-    await expect(summary).toContainText([/^1 write/, /^web → apiCut$/, /^Only a service that does not recover$/]);
     await page.getByRole('button', { name: 'Run the test' }).click();
     await expect(finding.getByRole('button', { name: 'Retest' })).toBeEnabled();
     await expect(finding).toContainText('stored more than once in web: GET /bookings');

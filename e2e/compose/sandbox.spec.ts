@@ -29,7 +29,7 @@ test('a double payment is found on a copy, and fixed @docker @postgres @resilien
       .getByRole('combobox')
       .fill(folder);
     await page.keyboard.press('Enter');
-    await expect(page.getByText(`${name} is stopped while its copy runs`)).toBeVisible();
+    await expect(page.getByText(`${name} is paused while its data is copied`)).toBeVisible();
     await press('Start the sandbox');
     const site = await page.getByRole('link', { name: /^http:/ }).innerText();
     for (const write of ['order', 'pay']) await fetch(new URL(write, site), { method: 'POST' });
@@ -64,7 +64,7 @@ test('a double payment is found on a copy, and fixed @docker @postgres @resilien
     await expect(page.getByRole('dialog')).toContainText('The sandbox is deleted in any case');
     await press('Cancel');
     await press('Delete the sandbox');
-    await expect(page.getByText('The sandbox is deleted. Your data was not changed.')).toBeVisible();
+    await expect(page.getByText(`The copy is deleted. ${name} runs as before`)).toBeVisible();
     const original = `http://${(await docker('port', `${name}-web-1`, '8000')).trim()}`;
     await expect(async () => expect(await (await fetch(original)).text()).toMatch(/holds 100[^]*<ul><\/ul>/)).toPass();
     await press('Retest');

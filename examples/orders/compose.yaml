@@ -1,5 +1,5 @@
 # A shop on PostgreSQL with three defects, each fixed in one line of web.mjs. This finds them:
-#   orrery resilience examples/orders --sandbox --learn --faults cut,twice,pair
+#   orrery resilience examples/orders --learn --faults cut,twice,pair
 # Place an order, pay for it and cancel it. Then press Enter.
 services:
   web:

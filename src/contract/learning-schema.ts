@@ -8,17 +8,11 @@ import { resilienceStart } from './resilience-schema.ts';
 export type LearnedRequest = {
   /** Identifies it from run to run, such as `POST web:8000/orders/*`. */
   label: string;
-  /** Whether it needs consent. That includes a GET that was seen to store something. */
+  /** Whether it is repeated only on a copy. That includes a GET that was seen to store something. */
   isWrite: boolean;
   isChosen: boolean;
   /** Whether the application rejected a copy. It then cannot be chosen. */
   isRejected: boolean;
-  /** Whether its copies replace or delete existing data. Known before consent. */
-  overwrites: boolean;
-  /** The earlier requests that prepare each copy, in order. Until the write is tried, those that it may need. */
-  steps: { label: string; isWrite: boolean }[];
-  /** Whether it is a step of a chosen write, and not chosen itself. It is then shown only beneath that write. */
-  isStep: boolean;
   /** The `connectionKey` of each connection that it reached, also while requests are being captured. */
   connections: string[];
   /** What it reaches and changes, where its mark was found, or why it was rejected. */
@@ -54,7 +48,7 @@ export const learningMethods = {
     z.strictObject({ preferred: z.array(z.string()).max(500).default([]), rate: resilienceStart.shape.rate }),
   ),
   /**
-   * To choose a write is to consent to it, and to the writes in `steps`: copies are sent at once, to find a field for the
+   * Copies of a chosen write, and of those `steps` that it needs, are sent at once, to find a field for the
    * mark. Throws `bad-usage`, as for a write unless a copy is open.
    */
   'learning.choose': call<LearningState>()(

@@ -19,7 +19,7 @@ function serve(write, read = () => []) {
       log(error);
       return response.writeHead(503).end();
     }
-  }).listen(Number(PORT), process.argv[2] === 'counter' ? '127.0.0.1' : undefined);
+  }).listen(Number(PORT));
   process.on('SIGTERM', () => server.close(() => process.exit(0)));
 }
 
@@ -89,12 +89,4 @@ function mailer() {
 
 const courier = () => serve(() => {});
 
-/** Runs on the host. */
-function counter() {
-  serve(async ({ note }) => {
-    const stored = pool.query('INSERT INTO orders VALUES ($1)', [note]);
-    await (DEFECT === 'swallowed' ? stored.catch(log) : stored);
-  });
-}
-
-await { api, worker, mailer, courier, counter }[process.argv[2]]();
+await { api, worker, mailer, courier }[process.argv[2]]();

@@ -116,7 +116,7 @@ const SAFE_DOMAIN = 'example.com';
 
 export const isMailAddress = ({ value }: BodyField): boolean => MAIL_ADDRESS.test(value);
 export const isPath = ({ name, value }: BodyField): boolean => PATH.test(value) && !CONTROL.test(name);
-export const signedFieldsIn = (body: string): BodyField[] =>
+const signedFieldsIn = (body: string): BodyField[] =>
   SIGNATURE.test(body) && JSON_START.test(body) ? jsonFields(body).filter(({ value }) => SIGNATURE.test(value)) : [];
 export const isFreeText = ({ name }: BodyField): boolean => FREE_TEXT.some((pattern) => pattern.test(name));
 /** A form may nest the name, as in `issue[tracker_id]`. */

@@ -10,7 +10,6 @@ import {
   isFreeText,
   isMailAddress,
   isPath,
-  signedFieldsIn,
   isToken,
   withoutRecipients,
   markableOf,
@@ -139,9 +138,6 @@ export const isReadRequest = ({ method, body }: Captured): boolean =>
 
 export const hasRecipient = (exchange: Captured): boolean =>
   [exchange.target, exchange.body].some((text) => withoutRecipients(text, headerOf(exchange, 'content-type')) !== text);
-
-export const hasSignedRecipient = ({ body }: Captured): boolean =>
-  signedFieldsIn(body).some(({ value }) => withoutRecipients(value) !== value);
 
 /** A form's success is a redirect. */
 function hasFailed(exchange: Captured): boolean {

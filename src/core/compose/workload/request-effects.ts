@@ -1,9 +1,7 @@
-/** Says from a request's calls whether it stores or overwrites data, before any copy of it is sent. Pure. */
+/** Says from a request's calls whether it stores data, before any copy of it is sent. Pure. */
 import { OUTSIDE } from '../../shared/services/traffic.ts';
 import type { ObservedRequest } from '../project/requests.ts';
 import { isDatabase } from '../resilience/facts/calls.ts';
-import { methodOf, pathOf, type Captured } from './learned-requests.ts';
-import { actionOf } from './write-action.ts';
 
 type Call = Pick<ObservedRequest, 'to' | 'port' | 'protocol' | 'command' | 'statement' | 'write' | 'isTouch'>;
 
@@ -13,9 +11,6 @@ const SESSION_TABLE = /(?:^|[\s._])(?:sessions?|cache)(?:_?(?:data|store|entries
 const TOKEN_TABLE = /^UPDATE .*tokens?$/i;
 const WHOLE_ROW_COLUMNS = 5;
 const DNS_PORT = 53;
-const CHANGE = /^(?:update|delete|replace|findAndModify)\b/i;
-const DELETE_NAME = /(?:^|[/_.-])(?:delete|remove)|[a-z]Delete$/i;
-const CHANGE_NAME = /(?:^|[/_.-])(?:update|edit|rename|settings|delete|remove)|[a-z](?:Update|Delete)$/i;
 
 function touchesSession({ command, statement = '', write, isTouch }: Call): boolean {
   // Some libraries write every column of a token's row to note its use.
@@ -59,19 +54,3 @@ export function accessLogOf(byRead: readonly (readonly Call[])[]): Call['command
 
 export const beginsByDeleting = (calls: readonly Call[]): boolean =>
   /^delete\b/i.test(storingCalls(calls)[0]?.command ?? '');
-
-export const deletes = (captured: Captured, calls: readonly Call[]): boolean =>
-  methodOf(captured) === 'DELETE' ||
-  [pathOf(captured), ...actionOf(captured).names].some((name) => DELETE_NAME.test(name)) ||
-  beginsByDeleting(calls);
-
-/** Whether copies of this write replace or delete what exists, instead of adding to it. */
-export function overwrites(captured: Captured, calls: readonly Call[]): boolean {
-  const stored = storingCalls(calls);
-  return (
-    /^(?:PUT|PATCH|DELETE)$/.test(methodOf(captured)) ||
-    [pathOf(captured), ...actionOf(captured).names].some((name) => CHANGE_NAME.test(name)) ||
-    // An edit may add a line to a history afterwards, and a creation may update a total.
-    stored.slice(0, 1).some(({ command, write }) => CHANGE.test(command ?? '') && write === 'idempotent')
-  );
-}

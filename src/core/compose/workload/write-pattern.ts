@@ -9,10 +9,6 @@ const OPERATION = /^(?:mutation\s+|#)?(?!(?:get|post|put|patch|delete)$)([a-z_][
 export const isWritePattern = (pattern: string): boolean =>
   [REQUEST, OPERATION].some((form) => form.test(pattern.trim()));
 
-/** The action that a pattern names; undefined if it names only an address. */
-export const actionIn = (pattern: string): string | undefined =>
-  OPERATION.exec(pattern.trim())?.[1] ?? REQUEST.exec(pattern.trim())?.[5];
-
 const decoded = (text: string): string =>
   text.replaceAll(/(?:%(?!2f)[\da-f]{2})+/gi, (bytes) => new URLSearchParams(`v=${bytes}`).get('v') ?? '').normalize();
 

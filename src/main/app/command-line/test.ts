@@ -31,12 +31,14 @@ type TestOptions = {
   report?: string;
   yes?: true;
   allowRemote?: true;
+  inPlace?: true;
 };
 
 const HELP = `
 Each scenario starts its system, applies load, runs its steps and shuts it down; a running Orrery is not affected.
 At a terminal it asks before it starts a Compose project or sends requests to services that it does not open; in CI,
 or with --yes, it only prints a notice.
+A project that is already running is tested on a copy, unless --in-place is given.
 Prints one line per expectation, then the coverage. A scenario without expectations is inconclusive.
 docs/scenarios.md describes the files.
 Exit codes: 0 pass, 1 fail, 2 bad usage, 3 inconclusive, 4 invalid (this machine was too busy to measure).`;
@@ -53,6 +55,7 @@ export function addTestCommand(program: Command, act: RunAction): void {
     .option('--junit <file>', 'write the results as JUnit XML, for CI')
     .option('--report <file>', 'write the results as one HTML file, with timeline and charts')
     .option('--yes', 'do not prompt before a scenario starts a Compose project or reaches other services')
+    .option('--in-place', 'test a running Compose project itself, with its data, instead of a copy')
     .option('--allow-remote', 'allow scenarios to send requests to other machines')
     .addHelpText('after', HELP)
     .action((paths: string[], options: TestOptions) => act((ports) => test(ports, paths, options)));
@@ -63,7 +66,7 @@ type FileResult = ScenarioResult & { file: string };
 async function test(
   ports: CommandPorts,
   paths: string[],
-  { engine, json, junit, report, yes, allowRemote }: TestOptions,
+  { engine, json, junit, report, yes, allowRemote, inPlace }: TestOptions,
 ): Promise<ExitCode> {
   // Read all files first, so that a mistake in the last one is reported at once.
   const files = readScenarios(paths).map((item) => ({ ...item, scenario: onEngine(item.scenario, engine ?? null) }));
@@ -72,7 +75,12 @@ async function test(
   const results: FileResult[] = [];
   const code = await hostPanel(withSeparateHome(ports), async ({ client, signal }) => {
     const run = async (file: ScenarioFile): Promise<void> => {
-      const result = await runOne(ports, file, { client, signal, allowRemote: allowRemote ? 'all' : [] });
+      const result = await runOne(
+        ports,
+        file,
+        { client, signal, allowRemote: allowRemote ? 'all' : [] },
+        inPlace === true,
+      );
       results.push(result);
       if (!json) ports.stdout(`${describeResult(result.file, result)}\n`);
     };
@@ -121,15 +129,18 @@ async function runOne(
   ports: CommandPorts,
   { file, scenario }: ScenarioFile,
   options: Pick<Parameters<typeof runScenario>[1], 'client' | 'signal' | 'allowRemote'>,
+  isInPlace: boolean,
 ): Promise<FileResult> {
   const folder = path.dirname(path.resolve(file));
   // The scenario's result reports a project that cannot be chosen.
   const chosen = isProject(scenario.open)
     ? await chooseProject(options.client, toOpenProjectInput(scenario.open.project, folder)).catch(() => null)
     : null;
-  ports.stderr(`${file}: ${scenario.name}${chosen === null ? '' : `, ${describeChoice(chosen)}`}\n`);
+  const onCopy = Boolean(chosen?.found?.running) && !isInPlace;
+  const subject = chosen === null ? '' : `, ${onCopy ? 'a copy of ' : ''}${describeChoice(chosen)}`;
+  ports.stderr(`${file}: ${scenario.name}${subject}\n`);
   const onTimelineEntry = (entry: LiveScenarioEntry): void => ports.stderr(`${describeEntry(entry)}\n`);
-  return { file, ...(await runScenario(scenario, { ...options, folder, onTimelineEntry })) };
+  return { file, ...(await runScenario(scenario, { ...options, folder, onCopy, onTimelineEntry })) };
 }
 
 /** For `--json`, keeps only the summary of a result's load test. The per-second series is in the HTML report. */

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { cpSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
-import { expect, onTestFinished } from 'vitest';
+import { expect, onTestFinished, vi } from 'vitest';
 import { PROGRAM_POLL } from '#scripts/test/timeouts.ts';
 import { createPanel } from '../../app/panel/panel.ts';
 import { localClient } from '../../shared/command-line/panel-client.ts';
@@ -38,7 +38,7 @@ export class Notebook {
     await client.call('projects.open', { path: this.folder });
     await client.call('projects.close', { then: 'leave' });
     await panel.close();
-    await expect.poll(() => this.send('GET')).toBe('[]');
+    await vi.waitUntil(async () => (await this.send('GET')) === '[]', PROGRAM_POLL);
     await this.send('POST', '?text=precious');
     this.#before = await this.#containers();
   }
@@ -50,15 +50,22 @@ export class Notebook {
       .catch(() => 'down');
   }
 
-  /** `until` resolves when the command has printed such a line, or has ended. */
   run(...args: string[]) {
-    const command = [path.join(ROOT, 'scripts/orrery.mjs'), 'resilience', this.folder, ...args];
+    return this.orrery('resilience', this.folder, ...args);
+  }
+
+  /** `until` resolves when the command has printed such a line, and rejects if it ends first. */
+  orrery(...args: string[]) {
+    const command = [path.join(ROOT, 'scripts/orrery.mjs'), ...args];
     const child = spawn(process.execPath, command, { env: { ...process.env, ORRERY_HOME: this.#home } });
     const output = { out: '', err: '' };
     child.stdout.setEncoding('utf8').on('data', (text: string) => (output.out += text));
     child.stderr.setEncoding('utf8').on('data', (text: string) => (output.err += text));
     const ended = once(child, 'close').then(([code]) => ({ code: code as number | null, ...output }));
-    onTestFinished(async () => void (child.kill(), await ended));
+    onTestFinished(async () => {
+      child.kill();
+      await ended;
+    });
     async function until(line: RegExp): Promise<void> {
       while (!line.test(output.err))
         if (!Array.isArray(await Promise.race([once(child.stderr, 'data'), ended]))) throw new Error(output.err);

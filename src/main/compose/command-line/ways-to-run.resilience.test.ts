@@ -79,6 +79,26 @@ test('an application on this machine is tested only in place', SLOW, async () =>
   await judged(project.run('--in-place', ...request, '--only', 'web -> store', ...REFUSED));
 });
 
+test('a scenario on the running project kills and writes to a copy', SLOW, async () => {
+  const file = path.join(project.root, 'scenario.yaml');
+  const load = { target: `http://localhost:${project.port}/notes?text=load`, method: 'POST', rate: 10, duration: '3s' };
+  const steps = [{ at: '1s', kill: 'store' }];
+  writeFileSync(
+    file,
+    JSON.stringify({
+      name: 'Lost store',
+      open: { project: project.name },
+      load,
+      steps,
+      expect: { errors: 'under 1%' },
+    }),
+  );
+  const { out, err } = await project.orrery('test', file, '--json').ended;
+  expect(err).toContain(`a copy of project ${project.name}`);
+  expect(JSON.parse(out), err).toMatchObject([{ timeline: [{ kind: 'step' }], load: expect.any(Object) }]);
+  await project.expectUntouched();
+});
+
 test.for([
   ['--request', 'POST web:8000/notes'],
   ['--faults', 'twice'],

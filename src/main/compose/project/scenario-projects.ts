@@ -5,7 +5,11 @@ import { findComposeTool } from './compose-tool.ts';
 import { exampleFolder } from './examples.ts';
 import { locationOf, resolveProject } from './find-project.ts';
 
-export const scenarioProjects: ScenarioProjects = { validate, exampleFolder };
+export const scenarioProjects: ScenarioProjects = { validate, isRunning, exampleFolder };
+
+async function isRunning(client: Client, request: OpenProjectInput): Promise<boolean> {
+  return Boolean(resolveProject(await client.call('projects.list', undefined), request).found?.running);
+}
 
 async function validate(client: Client, request: OpenProjectInput): Promise<void> {
   const resolved = resolveProject(await client.call('projects.list', undefined), request);

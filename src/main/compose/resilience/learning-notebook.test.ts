@@ -7,7 +7,7 @@ import { operationOf } from '#core/compose/workload/marked-request.ts';
 import { markStep, plainStep } from '#core/compose/workload/write-steps.ts';
 import { REQUEST_LIMITS } from '#core/shared/input/request-spec.ts';
 import { OUTSIDE } from '#core/shared/services/traffic.ts';
-import { Notebook } from './learning-notebook.ts';
+import { isNamed, Notebook } from './learning-notebook.ts';
 import { LearningResults } from './learning-results.ts';
 
 const SPAN = { startUs: 10, endUs: 20 };
@@ -31,7 +31,7 @@ function notebookOf(requests: Captured[], calls: readonly Partial<ObservedReques
   return notebook;
 }
 const firstOf = (...args: Parameters<typeof notebookOf>) =>
-  new LearningResults(notebookOf(...args)).list(() => null, false)[0];
+  new LearningResults(notebookOf(...args)).list(() => null)[0];
 
 test.each([
   [true, 'adds a row', [INSERT]],
@@ -58,7 +58,7 @@ test.each([
   [true, 'adds a row through its own API', [INSERT, { ...WEBHOOK, from: 'web', askedUs: 12, endedUs: 18 }]],
   [true, 'adds a row after a webhook', [INSERT, { ...WEBHOOK, endedUs: 12 }]],
   [false, 'coincides with a job', [INSERT, { ...INSERT, askedUs: 99 }]],
-] as const)('needs consent is %s for a GET that %s', (isWrite, _, calls) => {
+] as const)('is a write: %s for a GET that %s', (isWrite, _, calls) => {
   expect(firstOf([captured('GET /invoices/7', SPAN)], calls)?.isWrite).toBe(isWrite);
 });
 
@@ -71,19 +71,16 @@ test('a GET is not blamed for the row of a simultaneous write', () => {
   expect(firstOf([captured('GET /a', SPAN), captured('POST /a', SPAN)], [INSERT])?.isWrite).toBe(false);
 });
 
-test.each([
-  ['overwrites', 'PATCH /me', []],
-  ['overwrites', 'POST /me', [update('users', 'name'), INSERT]],
-  ['write', 'POST /orders', [update('sessions', 'data'), INSERT, update('users', 'name')]],
-])('says “%s” before consent to %s', (text, line, calls) => {
-  expect(firstOf([captured(line, SPAN)], calls)?.said).toMatchObject([{ text: `resilience.learn.${text}` }]);
-});
+/** The labels of the captures that a pattern names. */
+const namedBy = (notebook: Notebook, pattern: string): string[] =>
+  notebook.history.flatMap((one) => (isNamed(pattern, one) ? one.label : []));
 
 test('a path as sent selects its own capture among those with one label', () => {
-  const notebook = notebookOf(['POST /webhook/xq1', 'POST /webhook/xq2'].map((line) => captured(line)));
-  expect([...notebook.requests.keys()]).toEqual(['POST web:80/webhook/*']);
-  const labels = notebook.match(['POST /webhook/xq1']).flat();
-  expect(labels.map((label) => notebook.requests.get(label)?.captured.target)).toEqual(['/webhook/xq1']);
+  const { history } = notebookOf(['POST /webhook/xq1', 'POST /webhook/xq2'].map((line) => captured(line)));
+  expect(history.map((one) => [one.label, isNamed('POST /webhook/xq1', one)])).toEqual([
+    ['POST web:80/webhook/*', true],
+    ['POST web:80/webhook/*', false],
+  ]);
 });
 
 const WIKI = ['submit wpText=a&wpSave=1', 'submit wpNewTitle=b&wpMove=1', 'delete wpReason=c'].map((line, startUs) => {
@@ -96,20 +93,18 @@ test.each([
   ['POST web:80/index.php?title=… #submit.wpMove', [1]],
   ['POST /index.php #delete', [2]],
   ['POST /index.php?title=*&action=delete', [2]],
-  ['POST web:80/index.php?title=…', [0]],
-  ['POST /index.php #submit', [1]],
+  ['POST web:80/index.php?title=…', [0, 1, 2]],
+  ['POST /index.php #submit', [0, 1]],
   ['POST /index.php #*', [0, 1, 2]],
-])('of three writes at one path, %s allows %j', (pattern, indexes) => {
+])('of three writes at one path, %s names %j', (pattern, indexes) => {
   const notebook = notebookOf(WIKI);
-  const allowed = notebook.match([pattern]).flat();
+  const allowed = namedBy(notebook, pattern);
   expect(allowed.map((label) => WIKI.indexOf(notebook.requests.get(label)?.captured as Captured))).toEqual(indexes);
 });
 
 test('equal requests are two writes if only one deletes', () => {
   const requests = [SPAN, { startUs: 30, endUs: 40 }].map((span) => captured('POST /likes', { body: 'id=1', ...span }));
   const notebook = notebookOf(requests, [INSERT, { command: 'DELETE likes', write: 'idempotent', askedUs: 35 }]);
-  const allowed = notebook.match(['POST /likes']).flat();
-  expect(allowed.map((label) => notebook.requests.get(label)?.captured)).toEqual(requests.slice(0, 1));
   expect([...notebook.requests.keys()]).toContain('POST web:80/likes #deletes');
 });
 
@@ -130,16 +125,9 @@ test('an operation is named by its name, its field or its hash', () => {
     .digest('hex')
     .slice(0, 6);
   const patterns = ['Pay', 'addPayment', `POST web:80/graphql #${hash}`];
-  expect(notebook.match(patterns)).toEqual(patterns.map(() => ['POST web:80/graphql #Pay']));
-});
-
-test('says which writes a pattern fits but does not allow, and which pattern fits none', () => {
-  const notebook = notebookOf(WIKI);
-  notebook.match(['POST /index.php #submit', 'POST /typo']);
-  expect(notebook.unmatched).toMatchObject([
-    { text: 'resilience.learn.ambiguous', values: { names: 'POST web:80/index.php?title=… #submit.wpSave' } },
-    { text: 'resilience.learn.unmatched', values: { number: 2 } },
-  ]);
+  expect(patterns.map((pattern) => namedBy(notebook, pattern))).toEqual(
+    patterns.map(() => ['POST web:80/graphql #Pay']),
+  );
 });
 
 test('a run gets as many writes as it takes, each under its own name, and a note on the others', () => {

@@ -13,20 +13,12 @@ import {
   type LeftOut,
   type Noted,
   isReadRequest,
-  operationsOf,
 } from '#core/compose/workload/learned-requests.ts';
 import { documentOf } from '#core/compose/workload/graphql-operation.ts';
 import type { ObservedRequest } from '#core/compose/project/requests.ts';
 import { callsDuring, withoutBackground } from '#core/compose/resilience/planning/propose-requests.ts';
-import {
-  accessLogOf,
-  beginsByDeleting,
-  callsOutside,
-  deletes,
-  storingCalls,
-} from '#core/compose/workload/request-effects.ts';
+import { accessLogOf, beginsByDeleting, callsOutside, storingCalls } from '#core/compose/workload/request-effects.ts';
 import { PersistedQueries } from '#core/compose/workload/persisted-queries.ts';
-import { chainOf, type ChainScope } from '#core/compose/workload/write-steps.ts';
 import {
   actionOf,
   identityOf,
@@ -35,7 +27,7 @@ import {
   type ActionRequest,
   type AddressedWrite,
 } from '#core/compose/workload/write-action.ts';
-import { actionIn, matchesWrite } from '#core/compose/workload/write-pattern.ts';
+import { matchesWrite } from '#core/compose/workload/write-pattern.ts';
 import { message, type ResilienceMessage } from '#core/compose/resilience/message.ts';
 import { ProjectRequest } from './project-request.ts';
 
@@ -56,15 +48,11 @@ export class Notebook {
   readonly #addressed = new WeakMap<Noted, AddressedWrite>();
   /** By label, the calls with which a read has stored something. Empty if it has only called the outside. */
   readonly #stored = new Map<string, string>();
-  readonly #steps = new Map<string, Noted[]>();
   readonly #spans: { startUs: number; endUs: number; isRead: boolean }[] = [];
   /** When calls left the project. */
   #outsideUs: number[] = [];
   #accessLog: ObservedRequest['command'][] = [];
-  #patterns: readonly string[] = [];
-  /** By pattern. */
-  #allowed: string[][] = [];
-  /** The labels of the writes beyond the limit. A pattern can still name them. */
+  /** The labels of the writes beyond the limit. */
   #unlisted: string[] = [];
   readonly #leftOut: Record<LeftOut, number> = {
     static: 0,
@@ -143,13 +131,11 @@ export class Notebook {
     this.requests.clear();
     for (const one of [...listed, ...writes])
       if (!this.#unlisted.includes(one.label)) this.requests.set(one.label, one);
-    this.#steps.clear();
   }
 
   /** Gives the writes of a later capture the labels that they had in the first. */
   labelLike(earlier: Notebook): void {
     this.#relabel(earlier);
-    this.match(earlier.#patterns);
   }
 
   #remember(noted: Noted): void {
@@ -232,7 +218,6 @@ export class Notebook {
     for (const one of [noted, ...this.history])
       if (one.label === label && isReadRequest(one.captured)) one.kind = 'write';
     if (kind === 'unsuccessful' && !this.requests.has(label)) this.requests.set(label, noted);
-    this.#steps.clear();
     return true;
   }
 
@@ -242,75 +227,6 @@ export class Notebook {
 
   storedBy(label: string): string {
     return this.#stored.get(label) ?? '';
-  }
-
-  /** The steps that a write would get if all were allowed. */
-  stepsOf(write: Noted, scope: ChainScope): Noted[] {
-    const key = `${scope} ${write.label}`;
-    const steps =
-      this.#steps.get(key) ??
-      chainOf(this.history, write, scope, () => true)
-        .slice(0, -1)
-        .map(({ noted }) => noted);
-    this.#steps.set(key, steps);
-    return steps;
-  }
-
-  /**
-   * The labels of the writes that each pattern allows. Masking can give `/hooks/lead` and `/hooks/purge` one label, so
-   * captures that the patterns tell apart get labels of their own.
-   */
-  match(patterns: readonly string[]): string[][] {
-    this.#patterns = patterns;
-    const writesIn = (all: Iterable<Noted>): Noted[] => [...all].filter(({ kind }) => kind === 'write');
-    const actions = new Map(writesIn([...this.requests.values(), ...this.history]).map((one) => [one, one.label]));
-    for (const [label, same] of Map.groupBy(writesIn(this.history), (one) => one.label)) {
-      const groups = [...Map.groupBy(same, (one) => patterns.map((pattern) => isNamed(pattern, one)).join()).values()];
-      for (const [index, group] of groups.entries())
-        for (const one of group) {
-          if (index > 0) one.label = `${label}${label.includes(' #') ? '_' : ' #'}${index + 1}`;
-          if (groups.length > 1 || patterns.some((pattern) => isNamed(pattern, one))) this.requests.set(one.label, one);
-        }
-    }
-    this.#steps.clear();
-    this.#allowed = patterns.map((pattern) => {
-      const named = this.namedBy(pattern);
-      const byAddress = Map.groupBy(
-        named,
-        (one) => `${this.#addressed.get(one)?.address} ${operationsOf(one.captured)[0]}`,
-      );
-      const meant = [...byAddress.values()].map((same) => actions.get(this.#meantBy(pattern, same)));
-      const isWildcard = actionIn(pattern)?.includes('*');
-      return named.flatMap((one) => (isWildcard || meant.includes(actions.get(one)) ? one.label : []));
-    });
-    return this.#allowed;
-  }
-
-  /** The patterns that fit no write, and the writes that a pattern fits but does not allow. */
-  get unmatched(): ResilienceMessage[] {
-    const allowed = this.#allowed.flat();
-    return this.#patterns.flatMap((pattern, index) => {
-      const [label, named] = [this.#allowed[index]?.join(', ') ?? '', this.namedBy(pattern)];
-      const names = named.flatMap((one) => (allowed.includes(one.label) ? [] : one.label)).join(', ');
-      // A pattern may hold a secret path.
-      if (label === '') return message('resilience.learn.unmatched', { number: index + 1 });
-      return names === '' ? [] : message('resilience.learn.ambiguous', { label, names });
-    });
-  }
-
-  /** The writes that fit a pattern. Of several at one address, `match` allows only one. */
-  namedBy(pattern: string): Noted[] {
-    return [...this.requests.values()].filter((one) => one.kind === 'write' && isNamed(pattern, one));
-  }
-
-  /** The write whose label the pattern spells out. Else the last, unless it deletes or stores nothing and another does not. */
-  #meantBy(pattern: string, same: readonly Noted[]): Noted {
-    const inOrder = same.toSorted((a, b) => a.captured.startUs - b.captured.startUs);
-    const safe = [...inOrder.slice(-1), ...inOrder].filter((one) => !deletes(one.captured, this.callsOf(one)));
-    const exact = same.find(({ label }) => label.split(' #')[1]?.toLowerCase() === actionIn(pattern)?.toLowerCase());
-    return (
-      exact ?? safe.find((one) => storingCalls(this.callsOf(one)).length > 0) ?? safe[0] ?? (inOrder.at(-1) as Noted)
-    );
   }
 
   addUnreadable(node: string, { port, problem }: TapUnreadable): void {

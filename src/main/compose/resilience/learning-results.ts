@@ -7,14 +7,12 @@ import type { Reach } from '#core/compose/resilience/planning/propose-requests.t
 import {
   fieldsNamed,
   hasRecipient,
-  hasSignedRecipient,
   isReadRequest,
   specOf,
   withCredentialsOf,
   type Noted,
 } from '#core/compose/workload/learned-requests.ts';
 import { operationOf } from '#core/compose/workload/marked-request.ts';
-import { overwrites } from '#core/compose/workload/request-effects.ts';
 import { chainOf, markStep, plainStep, type MarkedStep } from '#core/compose/workload/write-steps.ts';
 import { hasCredentials, REQUEST_LIMITS, type RequestSpec } from '#core/shared/input/request-spec.ts';
 import { OUTSIDE } from '#core/shared/services/traffic.ts';
@@ -50,7 +48,7 @@ export class LearningResults {
       .slice(REQUEST_LIMITS.count);
   }
 
-  /** Why a write that the user has allowed gets no verdict. */
+  /** Why a chosen write gets no verdict. */
   get omissions(): ResilienceMessage[] {
     const rejected = [...this.tried].flatMap(([label, result]) =>
       result.rejected !== null && this.#notebook.requests.get(label)?.kind === 'write' ? label : [],
@@ -63,7 +61,6 @@ export class LearningResults {
     });
     const [excess, limit] = [this.#excess.join(', '), REQUEST_LIMITS.count];
     return [
-      ...this.#notebook.unmatched,
       ...(rejected.length === 0 ? [] : [message('resilience.learn.not-repeated', { names: rejected.join(', ') })]),
       ...steps,
       ...(excess === '' ? [] : [message('resilience.learn.too-many', { names: excess, limit })]),
@@ -82,23 +79,18 @@ export class LearningResults {
     });
   }
 
-  /** `nameOf` is null for a connection that leaves the project. Steps are looked for only once the capture has ended. */
-  list(nameOf: (edge: ServiceEdge) => string | null, isCapturing: boolean): LearnedRequest[] {
-    const used = this.ofChosen.flatMap(({ steps }) => steps.map(({ noted }) => noted.label));
+  /** `nameOf` is null for a connection that leaves the project. */
+  list(nameOf: (edge: ServiceEdge) => string | null): LearnedRequest[] {
     return [...this.#notebook.requests.values()].map((noted) => {
-      const { label, kind, captured } = noted;
+      const { label, kind } = noted;
       const [result, isWrite, calls] = [this.tried.get(label), kind === 'write', this.#notebook.callsOf(noted)];
-      const steps = isWrite && !isCapturing ? this.#stepsOf(noted, result) : [];
       return {
         label,
         isWrite,
         isChosen: this.chosen.has(label),
         isRejected: Boolean(result?.rejected),
-        overwrites: isWrite && overwrites(captured, calls),
-        steps: steps.map((step) => ({ label: step.label, isWrite: step.kind === 'write' })),
-        isStep: used.includes(label) && !this.chosen.has(label),
         connections: result?.connections ?? [...new Set(calls.flatMap((call) => nameOf(call) ?? []))],
-        said: result ? describeResult(result) : isWrite ? this.#preview(noted, steps) : [],
+        said: result ? describeResult(result) : isWrite && isReadRequest(noted.captured) ? this.#whyWrite(noted) : [],
       };
     });
   }
@@ -112,28 +104,15 @@ export class LearningResults {
     return this.specs;
   }
 
-  #stepsOf(noted: Noted, result: Result | undefined): Noted[] {
-    if (result?.rejected === null) return result.steps.slice(0, -1).map((step) => step.noted);
-    for (const scope of result ? (['values', 'session'] as const) : (['values'] as const)) {
-      const steps = this.#notebook.stepsOf(noted, scope);
-      if (steps.some((step) => step.kind === 'write' && !result?.steps.some((one) => one.noted === step))) return steps;
-    }
-    return result?.steps.slice(0, -1).map((step) => step.noted) ?? [];
-  }
-
-  /** What the user should know before consent. */
-  #preview(noted: Noted, steps: readonly Noted[]): ResilienceMessage[] {
-    const notebook = this.#notebook;
-    const [calls, names] = [[...steps, noted].flatMap((one) => notebook.callsOf(one)), notebook.storedBy(noted.label)];
+  /** What a GET stores or calls. */
+  #whyWrite(noted: Noted): ResilienceMessage[] {
+    const [calls, names] = [this.#notebook.callsOf(noted), this.#notebook.storedBy(noted.label)];
     const hosts = this.outside.filter(({ host }) =>
       calls.some(({ to, port }) => to === OUTSIDE && host.endsWith(`:${port}`)),
     );
-    const kind = overwrites(noted.captured, notebook.callsOf(noted)) ? 'overwrites' : 'write';
     const outside = [...new Set(hosts.map(({ host }) => host))].map((host) =>
       message('resilience.learn.outside', { host }),
     );
-    const signed = hasSignedRecipient(noted.captured) ? [message('resilience.learn.signed-recipient')] : [];
-    if (!isReadRequest(noted.captured)) return [message(`resilience.learn.${kind}`), ...outside, ...signed];
     return [
       names === '' ? message('resilience.learn.leaves') : message('resilience.learn.stores', { names }),
       ...outside,

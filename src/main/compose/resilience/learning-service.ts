@@ -6,7 +6,6 @@ import type { LearningState } from '#contract/learning-schema.ts';
 import type { ObservedRequest } from '#core/compose/project/requests.ts';
 import { OUTSIDE } from '#core/shared/services/traffic.ts';
 import type { Noted } from '#core/compose/workload/learned-requests.ts';
-import { callsOutside } from '#core/compose/workload/request-effects.ts';
 import { throwUsageError } from '#core/shared/input/parse-values.ts';
 import type { RequestSpec } from '#core/shared/input/request-spec.ts';
 import { connectionKey, type ServiceEdge } from '#core/compose/resilience/edge.ts';
@@ -28,6 +27,7 @@ import { WRITES_NEED_COPY } from './in-place.ts';
 import { LearningResults } from './learning-results.ts';
 import { Trials, type Trial } from './learning-trials.ts';
 import { WriteTrial } from './learning-write.ts';
+import { hasOutsideJob } from './outside-jobs.ts';
 import { observeCalls, untilLogging } from './observed-calls.ts';
 import { signerOf } from './signatures.ts';
 
@@ -65,18 +65,6 @@ function nameOf({ from, to, port }: ServiceEdge, nodes: readonly NodeSnapshot[])
   return caller === undefined || callee === undefined || caller === callee
     ? null
     : connectionKey({ from: caller, to: callee, port });
-}
-
-/** Finds out with a single copy whether a read caused a later call to the outside. If so, it becomes a write. */
-async function hasOutsideJob(read: Noted, trials: Trials, calls: readonly ObservedRequest[]): Promise<boolean> {
-  const { notebook, signal } = trials.context;
-  const lagMs = notebook.outsideLagMs(read);
-  if (lagMs === null) return false;
-  const before = new Set(calls.filter(callsOutside));
-  await trials.readOnce(read);
-  await delay(lagMs + 3 * REPORTED_WITHIN_MS, undefined, { signal });
-  const caused = calls.filter((call) => call.seenBy === 'caller' && callsOutside(call) && !before.has(call));
-  return notebook.checkRead(read, caused);
 }
 
 export class LearningService {
@@ -375,10 +363,7 @@ export class LearningService {
   /** Publishes the state. */
   #enter(phase: LearningState['phase']): LearningState {
     this.#phase = phase;
-    const requests = this.#results.list(
-      (edge) => nameOf(edge, this.#nodes),
-      phase === 'capturing' && this.#renewal === null,
-    );
+    const requests = this.#results.list((edge) => nameOf(edge, this.#nodes));
     const login = { needsLogin: this.#renewal !== null, renewals: this.#renewals };
     this.#state.set({ phase, addresses: this.#addresses, requests, notes: this.#notes(), ...login });
     return this.#state.value;

@@ -20,14 +20,17 @@ const READY_POLL_MS = 100;
 /** Statuses from a proxy whose backend is not up yet. */
 const GATEWAY_ERRORS = [502, 503, 504];
 
-/** Resolves when all nodes are ready. `folder` is the base for the scenario's relative paths; null if unknown. */
+/** Resolves when all nodes are ready. `folder` is the base for the scenario's relative paths; null if unknown. With `onCopy`, a copy of its project is opened. */
 export async function openSystem(
   client: Client,
   open: Scenario['open'],
-  { folder, signal }: { folder: string | null; signal: AbortSignal },
+  { folder, signal, onCopy }: { folder: string | null; signal: AbortSignal; onCopy?: boolean | undefined },
 ): Promise<void> {
   if (isProject(open)) {
-    await client.call('projects.open', toOpenProjectInput(open.project, folder), { signal });
+    const project = toOpenProjectInput(open.project, folder);
+    await (onCopy
+      ? client.call('copy.open', { project }, { signal })
+      : client.call('projects.open', project, { signal }));
     return;
   }
   const { engine, workers, datanodes, store, autoscaler, ...settings } = open;
@@ -39,8 +42,24 @@ export async function openSystem(
 export type ScenarioProjects = {
   /** Throws if the project is missing or its Compose file is invalid. */
   validate(client: Client, request: OpenProjectInput): Promise<void>;
+  isRunning(client: Client, request: OpenProjectInput): Promise<boolean>;
   exampleFolder(name: string, home: string): string | null;
 };
+
+/** A project that the user is running has data that a scenario's writes and faults must not touch. */
+export async function needsCopy(
+  client: Client,
+  open: Scenario['open'],
+  folder: string | null,
+  projects: ScenarioProjects,
+): Promise<boolean> {
+  try {
+    return isProject(open) && (await projects.isRunning(client, toOpenProjectInput(open.project, folder)));
+  } catch {
+    // Opening the project reports that.
+    return false;
+  }
+}
 
 /** A dry run of `openSystem`: throws if the runtime or the project is missing, or the Compose file is invalid. */
 export async function checkCanOpen(

@@ -59,6 +59,8 @@ type RunOptions = {
   folder: string | null;
   signal: AbortSignal;
   allowRemote?: AllowedHosts;
+  /** Whether to test a disposable copy of the scenario's project. */
+  onCopy?: boolean;
   onOpen?(): void;
   /** Reports live progress: called when a step starts, a guarantee is violated or a recovery wait begins. */
   onTimelineEntry(entry: LiveScenarioEntry): void;
@@ -111,7 +113,7 @@ async function openAndRun(scenario: Scenario, options: RunOptions): Promise<Scen
     checkRemoteHosts(scenario, options.allowRemote ?? []);
     // Close any system left by an earlier run that was killed or failed to close it.
     await closeSystem(client);
-    await openSystem(client, scenario.open, { folder, signal });
+    await openSystem(client, scenario.open, { folder, signal, onCopy: options.onCopy });
     options.onOpen?.();
     return await new ScenarioRun(scenario, options, startedAtMs).run();
   } catch (cause) {

@@ -13,7 +13,7 @@ import { recordScenario } from '#core/shared/scenario/record-scenario.ts';
 import { isProject, onEngine, type Scenario } from '#core/shared/scenario/scenario-schema.ts';
 import { Latest } from '../latest.ts';
 import { findInAncestors } from '../own-files.ts';
-import { checkCanOpen, closeSystem, type ScenarioProjects } from './open-system.ts';
+import { checkCanOpen, closeSystem, needsCopy, type ScenarioProjects } from './open-system.ts';
 import { pastEvents } from './past-events.ts';
 import { checkRemoteHosts, runScenario } from './run-scenario.ts';
 import { saveBaseFolder, saveScenario, savedScenarios, readScenarios, removeScenario } from './scenario-files.ts';
@@ -112,6 +112,7 @@ export class ScenarioService {
         client,
         signal,
         folder: folderOf(start),
+        onCopy: await needsCopy(client, scenario.open, folderOf(start), this.#projects),
         allowRemote: start.allowRemote,
         onOpen: () => this.#updateState({ phase: 'running' }),
         onTimelineEntry: (entry) => this.#updateState({ moments: [...(this.#state.value?.moments ?? []), entry] }),

@@ -20,11 +20,6 @@ export const learningTexts = {
     'Les requêtes ont besoin d’une nouvelle session. Connectez-vous, et refaites les écritures choisies',
     'Las peticiones necesitan una sesión nueva. Inicie sesión y repita las escrituras elegidas',
   ],
-  'resilience.learn.write': [
-    'a write: every copy changes data',
-    'une écriture : chaque copie modifie les données',
-    'una escritura: cada copia cambia los datos',
-  ],
   'resilience.learn.reaches': ['reaches {names}', 'atteint {names}', 'llega a {names}'],
   'resilience.learn.shallow': ['reaches no other service', 'n’atteint aucun autre service', 'no llega a otro servicio'],
   'resilience.learn.found': [
@@ -47,11 +42,6 @@ export const learningTexts = {
     'aucun champ de texte n’accepte de marque : elle ne peut être comptée qu’au total',
     'ningún campo de texto admite una marca, así que solo se puede contar en total',
   ],
-  'resilience.learn.overwrites': [
-    'every copy overwrites or deletes existing data',
-    'chaque copie écrase ou supprime des données existantes',
-    'cada copia sobrescribe o borra datos existentes',
-  ],
   'resilience.learn.stores': [
     'looks like a read, but changes data: {names}',
     'ressemble à une lecture, mais modifie les données : {names}',
@@ -71,21 +61,6 @@ export const learningTexts = {
     'mail addresses get the domain example.com',
     'les adresses e-mail prennent le domaine example.com',
     'las direcciones de correo usan el dominio example.com',
-  ],
-  'resilience.learn.signed-recipient': [
-    'a mail address in a signed field stays, and may get mail for every copy',
-    'une adresse e-mail reste dans un champ signé, et peut recevoir un courriel par copie',
-    'una dirección de correo permanece en un campo firmado y puede recibir un correo por copia',
-  ],
-  'resilience.learn.unmatched': [
-    'Not tested: --write number {number} matches no learned write',
-    'Non testé : le --write numéro {number} ne correspond à aucune écriture apprise',
-    'Sin probar: el --write número {number} no coincide con ninguna escritura aprendida',
-  ],
-  'resilience.learn.ambiguous': [
-    'A --write fits several actions at one address, and allows only {label}. Name the others to test them: {names}',
-    'Un --write désigne plusieurs actions à une même adresse, et n’autorise que {label}. Nommez les autres pour les tester : {names}',
-    'Un --write abarca varias acciones en una dirección y solo permite {label}. Nombre las demás para probarlas: {names}',
   ],
   'resilience.learn.not-repeated': [
     'Not tested under continuous traffic, because the application rejected the copies: {names}',

@@ -68,4 +68,14 @@ export const legacyTexts: Record<string, Text> = {
     'flux ou messages à sens unique, aucune réponse à juger',
     'flujo o mensajes en un sentido, sin respuestas que juzgar',
   ],
+  'resilience.learn.unmatched': [
+    'Not tested: --write number {number} matches no learned write',
+    'Non testé : le --write numéro {number} ne correspond à aucune écriture apprise',
+    'Sin probar: el --write número {number} no coincide con ninguna escritura aprendida',
+  ],
+  'resilience.learn.ambiguous': [
+    'A --write fits several actions at one address, and allows only {label}. Name the others to test them: {names}',
+    'Un --write désigne plusieurs actions à une même adresse, et n’autorise que {label}. Nommez les autres pour les tester : {names}',
+    'Un --write abarca varias acciones en una dirección y solo permite {label}. Nombre las demás para probarlas: {names}',
+  ],
 };

@@ -162,7 +162,9 @@ describe('a running project', () => {
 
     // The neighbour's connection would outlast the freeze, and deliver a request of the test to the original.
     const hold = `net.connect(8000, '${name}-app', () => console.log('connected')); setInterval(() => {}, 1000)`;
-    onTestFinished(async () => void (await docker('rm', '--force', `${name}-proxy`)));
+    onTestFinished(async () => {
+      await docker('rm', '--force', `${name}-proxy`);
+    });
     await docker('run', '--detach', '--name', `${name}-proxy`, '--network', `${name}-shared`, image, '-e', hold);
     await expect.poll(() => docker('logs', `${name}-proxy`), PROGRAM_POLL).toBe('connected');
     await expect(capture(client)).rejects.toThrow(`${name}-proxy uses app:8000`);

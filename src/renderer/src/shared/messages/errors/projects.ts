@@ -39,28 +39,35 @@ export const projectErrors = {
   'sandbox-refused': {
     fr: [
       '{project} ne peut pas être testé sur une copie : {reason}.',
-      'Changez cela, ou arrêtez le service si le test n’en a pas besoin. Vos données n’ont pas été modifiées.',
+      'Changez cela, ou arrêtez le service si le test n’en a pas besoin. --in-place teste les pannes sur le projet lui-même.',
     ],
     es: [
       '{project} no se puede probar en una copia: {reason}.',
-      'Cámbielo, o detenga el servicio si la prueba no lo necesita. Sus datos no se cambiaron.',
+      'Cambie eso, o detenga el servicio si la prueba no lo necesita. --in-place prueba las caídas en el propio proyecto.',
+    ],
+  },
+  'stop-not-accepted': {
+    fr: [
+      'Ce moteur doit arrêter {project} pour le copier. {losses}.',
+      'Arrêtez le projet vous-même, ou acceptez cela avec --yes.',
+    ],
+    es: [
+      'Este motor tiene que detener {project} para copiarlo. {losses}.',
+      'Detenga usted el proyecto, o acéptelo con --yes.',
     ],
   },
   'sandbox-failed': {
-    fr: [
-      'La copie n’a pas pu être créée : {reason}.',
-      'Corrigez la cause et réessayez. Vos données n’ont pas été modifiées.',
-    ],
-    es: ['No se pudo crear la copia: {reason}.', 'Corrija la causa y reinténtelo. Sus datos no se cambiaron.'],
+    fr: ['La copie n’a pas pu être créée : {reason}.', 'Corrigez la cause et réessayez.'],
+    es: ['No se pudo crear la copia: {reason}.', 'Corrija la causa e inténtelo de nuevo.'],
   },
   'original-not-started': {
     fr: [
-      'La copie est terminée, mais {project} n’a pas redémarré : {reason}.',
-      'Corrigez la cause, puis lancez docker compose start. Vos données n’ont pas été modifiées.',
+      '{project} n’est plus comme avant le test : {reason}.',
+      'Vérifiez ses données, puis lancez docker compose up -d. Si le test de fumée en est la cause, faites-lui appeler docker par le PATH.',
     ],
     es: [
-      'La copia terminó, pero {project} no volvió a iniciarse: {reason}.',
-      'Corrija la causa y ejecute docker compose start. Sus datos no se cambiaron.',
+      '{project} no está como antes de la prueba: {reason}.',
+      'Revise sus datos y ejecute docker compose up -d. Si lo causó la prueba de humo, haga que llame a docker a través de PATH.',
     ],
   },
   'project-not-found': {
