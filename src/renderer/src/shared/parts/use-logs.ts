@@ -44,6 +44,8 @@ type Listener = { onLine(line: LogPush): void; onEnded(reason: string | undefine
 async function followLog(node: string, { onLine, onEnded }: Listener, signal: AbortSignal): Promise<void> {
   let lastMs = -Infinity;
   let launchedMs = launchOf(node, clusterStore.getState().snapshot);
+  /** The launch that the last line came from. */
+  let shownLaunchMs = launchedMs;
   while (!signal.aborted) {
     // A reopened log may begin with lines that are already shown.
     const shownUntilMs = lastMs;
@@ -53,8 +55,11 @@ async function followLog(node: string, { onLine, onEnded }: Listener, signal: Ab
         { node, tailLines: TAIL_LINES, follow: true },
         signal,
       )) {
+        if ((line.atMs ?? Infinity) <= shownUntilMs) continue;
+        if (shownLaunchMs !== launchedMs && shownUntilMs > -Infinity) onLine({ ...line, text: '', restarted: true });
+        shownLaunchMs = launchedMs;
         lastMs = Math.max(lastMs, line.atMs ?? lastMs);
-        if ((line.atMs ?? Infinity) > shownUntilMs) onLine(line);
+        onLine(line);
       }
       onEnded('');
     } catch (error) {
@@ -66,8 +71,6 @@ async function followLog(node: string, { onLine, onEnded }: Listener, signal: Ab
       return launchedMs !== null && launchedMs !== before;
     }, signal);
     onEnded(undefined);
-    if (lastMs > -Infinity && (launchedMs ?? 0) > lastMs)
-      onLine({ atMs: launchedMs, stream: 'stdout', text: '', restarted: true });
   }
 }
 

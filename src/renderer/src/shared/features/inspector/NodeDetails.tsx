@@ -70,7 +70,7 @@ export function NodeDetails({ nodes }: { nodes: readonly NodeSnapshot[] }) {
       </Tabs.Panel>
       {single && (
         <Tabs.Panel value="logs" className="stack pad scroll">
-          <Logs key={`${first.node}:${first.incarnation ?? 0}`} node={first.node} />
+          <Logs key={first.node} node={first.node} />
         </Tabs.Panel>
       )}
       {single && (
