@@ -23,6 +23,8 @@ export function RecordEditor({ id, draft, onWritten, onCancel }: Props) {
   const [busy, setBusy] = useState(false);
   const [problem, setProblem] = useState<Problem | null>(null);
   const edit = (change: Partial<DraftContent>): void => {
+    // A successful write ends the draft, and would take later typing with it.
+    if (busy) return;
     setProblem(null);
     setDraft(id, { ...draft, edited: { ...edited, ...change } });
   };

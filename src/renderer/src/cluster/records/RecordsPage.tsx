@@ -1,10 +1,13 @@
 /** Records page: the stored records, and the store's shards and replication state. */
 import { Button, Group, SegmentedControl, Tooltip } from '@mantine/core';
-import { useEffect, useState } from 'react';
+import { useCallback, useState } from 'react';
 import type { RecoveryResponse } from '#protocol/control.ts';
 import { underReplicationOf } from '#core/shared/state/recovery.ts';
 import { formatElapsed, formatBytes, formatCount } from '#core/shared/format.ts';
 import { callPanel } from '../../shared/actions.ts';
+import { getClient } from '../../shared/bridge.ts';
+import { failureText } from '../../shared/messages/describe-error.ts';
+import { useFetched } from '../../shared/parts/use-fetched.ts';
 import { t } from '../messages/i18n.ts';
 import { fireAndForget } from '../../shared/event-handlers.ts';
 import { useNowMs } from '../../shared/stores/clock-store.ts';
@@ -151,18 +154,15 @@ function StoreAlerts() {
  * intact. Recovery then has only one option: to replace lost shards (those with no replica left) with empty ones.
  */
 function RecoveryDialog({ mustEmpty, onClose }: { mustEmpty: boolean; onClose: () => void }) {
-  const [preview, setPreview] = useState<RecoveryResponse | null>(null);
+  const readPreview = useCallback(
+    () => getClient().call('store.recover', { empty: mustEmpty, preview: true }),
+    [mustEmpty],
+  );
+  const { value: preview, error } = useFetched(readPreview);
   // Whether recovery replaces lost shards (those with no replica left) with empty ones.
   const [empty, setEmpty] = useState(mustEmpty);
   const [understood, setUnderstood] = useState(false);
   const [busy, setBusy] = useState(false);
-  useEffect(() => {
-    const loadPreview = async (): Promise<void> => {
-      const response = await callPanel('store.recover', { empty: mustEmpty, preview: true });
-      setPreview(response ?? null);
-    };
-    fireAndForget(loadPreview());
-  }, [mustEmpty]);
   const recover = async (): Promise<void> => {
     setBusy(true);
     const done = await callPanel('store.recover', { empty, preview: false });
@@ -173,6 +173,11 @@ function RecoveryDialog({ mustEmpty, onClose }: { mustEmpty: boolean; onClose: (
   return (
     <Dialog opened onClose={onClose} size={520} title={t('recover.title')}>
       <p>{t('recover.text')}</p>
+      {error && (
+        <p className="outcome" role="alert" data-tone="error">
+          {failureText(error, 'headnode')}
+        </p>
+      )}
       {preview && <RecoveryPreview preview={preview} />}
       {lost > 0 && !mustEmpty && (
         <CheckboxField mb="sm" label={t('recover.empty')} checked={empty} onChange={setEmpty} />
@@ -185,7 +190,7 @@ function RecoveryDialog({ mustEmpty, onClose }: { mustEmpty: boolean; onClose: (
         <Button
           variant="filled"
           color="red"
-          disabled={!understood || preview === null}
+          disabled={!understood || preview === undefined || error !== null}
           loading={busy}
           onClick={() => fireAndForget(recover())}
         >
