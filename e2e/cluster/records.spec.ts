@@ -36,8 +36,11 @@ test('the Records page lists a record with its replicas, and deletes it', async 
   await api.put('fruit/apple', 'red');
   await window.open('Records');
   await expect(window.records.row('fruit/apple')).toBeVisible();
-  const { replicas } = await api.get('fruit/apple');
-  expect(await window.records.replicas('fruit/apple').allInnerTexts()).toEqual(replicas);
+  // Replicas may still move after an earlier test's respawn.
+  await expect(async () => {
+    const { replicas } = await api.get('fruit/apple');
+    expect(await window.records.replicas('fruit/apple').allInnerTexts()).toEqual(replicas);
+  }).toPass();
   const listed = (await api.records()).records.map(({ key }) => key);
   await expect(window.records.table.getByRole('row')).toHaveCount(listed.length + 1);
 
@@ -86,10 +89,8 @@ test('a record is read, conditionally written, verified, deleted and restored', 
   await expect(records.value).toHaveText('dimmed');
   expect(await api.get('desk/lamp')).toMatchObject({ value: 'dimmed', version: '"3"' });
 
-  await records.press('Verify now');
-  await expect(records.verdict).toContainText('All 3 replicas are healthy and identical.');
+  await records.verify();
   await expect(records.copies.getByRole('row').filter({ hasText: 'primary' })).toHaveCount(1);
-  await expect(records.copies.getByText('healthy')).toHaveCount(3);
 
   await records.press('Delete desk/lamp');
   await expect(records.row('desk/lamp')).toBeHidden();
@@ -157,16 +158,23 @@ test('the row and the open record show the replica that replaces a killed one', 
   await expect(records.state).toContainText('All 64 shards have 3 replicas');
   await records.browse('watched');
   await records.read('watched');
-  await records.press('Verify now');
-  await expect(records.verdict).toBeVisible();
-  const [killed = ''] = await records.replicas('watched').allInnerTexts();
-  await records.replicas('watched').first().click();
+  await records.verify();
+  const killed = await records
+    .replicas('watched')
+    .first()
+    .evaluate((chip: HTMLElement) => {
+      chip.click();
+      return chip.innerText;
+    });
   await inspector.act('Kill');
   await expect(records.replicas('watched').filter({ hasText: killed })).toHaveCount(0);
   await expect(records.state).toContainText('All 64 shards have 3 replicas');
-  const { replicas } = await api.get('watched');
-  await expect(records.replicas('watched')).toHaveText(replicas);
-  await expect(records.copies.getByRole('button')).toHaveText(replicas);
+  await expect(async () => {
+    const { replicas } = await api.get('watched');
+    expect(replicas).toHaveLength(3);
+    expect(await records.replicas('watched').allInnerTexts()).toEqual(replicas);
+    expect(await records.copies.getByRole('button').allInnerTexts()).toEqual(replicas);
+  }).toPass();
   await expect(records.verdict).toBeHidden();
   await inspector.act('Respawn');
   await window.open('Topology');

@@ -1,5 +1,5 @@
 /** The Records page. */
-import { test, type Locator, type Page } from '@playwright/test';
+import { expect, test, type Locator, type Page } from '@playwright/test';
 import { download } from '../support/download.ts';
 
 export class RecordsPage {
@@ -73,6 +73,17 @@ export class RecordsPage {
 
   press(name: string): Promise<void> {
     return this.#page.getByRole('button', { name, exact: true }).click();
+  }
+
+  /** Verifies the open record. A replica that moves meanwhile voids the result, so that is tried again. */
+  verify(): Promise<void> {
+    const button = this.#page.getByRole('button', { name: 'Verify now', exact: true });
+    return expect(async () => {
+      await button.click();
+      await expect(button).toBeEnabled();
+      expect(await this.verdict.allInnerTexts()).toEqual([expect.stringContaining('All 3 replicas are healthy')]);
+      expect(await this.copies.getByText('healthy').count()).toBe(3);
+    }).toPass();
   }
 
   showShards(): Promise<void> {
