@@ -10,8 +10,8 @@ const SCREENSHOTS = process.env['ORRERY_WRITE_SCREENSHOT'] ? [] : ['screenshot.s
 /** Startup and shutdown belong to the desktop shell, so these are not repeated in a browser. */
 const SHELL = ['past.spec.ts', 'stop.spec.ts'];
 
-/** The web server's sign-in and socket, to which the desktop's window may not navigate. */
-const IN_A_BROWSER = 'network-changed.spec.ts';
+/** These need the web server's sign-in or socket, which the desktop's window does not use. */
+const IN_A_BROWSER = ['network-changed.spec.ts', 'double-click.spec.ts'];
 
 /**
  * End-to-end tests. One at a time, because each runs a real cluster. No retries: a flaky test is a bug.
@@ -59,7 +59,7 @@ export default defineConfig<object, { hostKind: HostKind }>({
     {
       name: 'electron',
       testMatch: '*.spec.ts',
-      testIgnore: [STAND_IN, IN_A_BROWSER, ...SCREENSHOTS],
+      testIgnore: [STAND_IN, ...IN_A_BROWSER, ...SCREENSHOTS],
       use: { hostKind: 'electron' },
     },
   ],

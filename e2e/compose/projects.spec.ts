@@ -43,6 +43,10 @@ test('a Compose project is opened, broken, healed and closed with nothing left b
     await palette.fill('Open a Compose project');
     await page.keyboard.press('Enter');
     const dialog = page.getByRole('dialog', { name: 'Open a Compose project' });
+    // A mistyped path stays in the dialog, with its error.
+    await dialog.getByLabel('Folder or Compose file').fill(`${folder}-typo`);
+    await dialog.getByRole('button', { name: 'Open', exact: true }).click();
+    await expect(dialog.getByRole('alert')).toContainText(`There is no Compose project at ${folder}-typo`);
     await dialog.getByLabel('Folder or Compose file').fill(folder);
     await dialog.getByRole('button', { name: 'Open', exact: true }).click();
     for (const service of ['web', 'store']) await expect(topology.node(service)).toHaveAccessibleName(/ready/);

@@ -93,6 +93,14 @@ export class OrreryWindow {
     for (let opened = 0; opened < 4; opened++) await this.page.keyboard.press('Escape');
   }
 
+  /** Runs the command palette's best match. */
+  async command(text: string): Promise<void> {
+    await this.page.keyboard.press('Control+k');
+    await this.palette.fill(text);
+    await this.page.keyboard.press('Enter');
+    await expect(this.palette).toBeHidden();
+  }
+
   /** A toast notification. */
   notice(text: string): Locator {
     return this.page.getByRole('alert').filter({ hasText: text });

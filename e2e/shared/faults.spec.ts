@@ -47,6 +47,7 @@ test('run the tour, inject a delay from the menu, then heal and verify all fault
     await expect(tour).toHaveAttribute('data-step', 'over');
     await expect(page.getByRole('main', { name: 'Topology' })).toBeVisible();
     await expect(tour.getByRole('button', { name: /^What happened to datanode-\d/ })).toBeVisible();
+    await expect(tour).toContainText(/datanode-\d killed, exit code/);
     await expect(tour.getByRole('button', { name: 'Next: test an application' })).toBeVisible();
     await expect.poll(async () => (await api.records()).records, { message: 'sample records' }).toEqual([]);
     // Only one worker and one datanode are down, so the second click of each double-click did nothing.
@@ -58,6 +59,17 @@ test('run the tour, inject a delay from the menu, then heal and verify all fault
     await expect(page.getByTestId('tour')).toBeHidden();
     await expect(page.getByTestId('running')).toBeHidden();
     await expect(page.getByTestId('count-worker')).toHaveText('1');
+    await window.expectRunning(7);
+  });
+
+  await test.step('closing the tour keeps a worker that the user spawned', async () => {
+    await window.command('Replay the tour');
+    const [node = ''] = await topology.spawn('worker');
+    await expect(page.getByTestId('tour')).toHaveAttribute('data-step', 'load');
+    await page.getByRole('button', { name: 'Skip the tour' }).click();
+    await window.calculator.calculate('1 + 1', '2');
+    await topology.expectState(node, 'ready');
+    await window.command(`Remove ${node}`);
     await window.expectRunning(7);
   });
 

@@ -17,3 +17,24 @@ test('the master’s log streams a worker joining and leaving', async ({ window 
   await inspector.open('Logs');
   await expect(inspector.log('master')).toContainText(new RegExp(`member-left.*node=${node}\\b`));
 });
+
+test('a followed log continues after a respawn, and a filter without a match says so', async ({ window }) => {
+  const { page, topology, inspector } = window;
+  const [node = ''] = await topology.spawn('worker');
+  await topology.expectState(node, 'ready');
+  await topology.select(node);
+  await inspector.open('Logs');
+  const log = inspector.log(node);
+  await expect(log).toContainText('joined the master');
+  await window.command(`Kill ${node}`);
+  await expect(log).toContainText('End of log.');
+  await topology.respawnButton(node).click();
+  await expect(log).toContainText(/joined the master.*Restarted at.*joined the master/s);
+  await expect(log).not.toContainText('End of log.');
+  await page.getByRole('textbox', { name: 'Filter lines' }).fill('zebra');
+  await expect(log).toContainText('No line contains “zebra”.');
+  await inspector.open('Overview');
+  await topology.expectState(node, 'ready');
+  await window.command(`Remove ${node}`);
+  await expect(topology.node(node)).toBeHidden();
+});

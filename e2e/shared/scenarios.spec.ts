@@ -79,6 +79,14 @@ test('a teacher opens a lesson, corrects it, opens it again, and shows it to a c
   await expect(slide.getByText('Its heartbeats are missing.')).toBeHidden();
   await slide.getByRole('button', { name: 'Show the answer' }).click();
   await expect(slide.getByText('Its heartbeats are missing.')).toBeVisible();
+
+  // The result belongs to the text that was run.
+  await slide.getByRole('button', { name: 'End the presentation' }).click();
+  const timeline = page.getByRole('list').filter({ hasText: /\d s .*worker-1/ });
+  await expect(timeline).toBeVisible();
+  await open(LESSON.replace('for: 4s', 'for: 5s'));
+  await expect(timeline).toBeHidden();
+  await expect(page.getByText('Its heartbeats are missing.')).toBeHidden();
 });
 
 test('a lesson recorded in the window contains the user’s request', async ({ window }) => {
