@@ -32,8 +32,10 @@ const SESSION = `
   SELECT set_config('deadlock_timeout', '20', false), set_config('session_replication_role', 'replica', false)
     WHERE current_setting('is_superuser') = 'on'`;
 
-const DATABASES = `SELECT oid, datname FROM pg_database
-  WHERE datallowconn AND NOT datistemplate AND has_database_privilege(oid, 'CONNECT') ORDER BY 2`;
+/** Each database, with the first of these users who may open it. */
+const databasesOf = (users: readonly string[]): string => `SELECT DISTINCT ON (datname) oid, datname, position::int
+  FROM pg_database, unnest(ARRAY[${users.map(pg.escapeLiteral).join(', ')}]::name[]) WITH ORDINALITY AS users (name, position)
+  WHERE datallowconn AND NOT datistemplate AND has_database_privilege(name, oid, 'CONNECT') ORDER BY 2, 3`;
 const UNKNOWN_DATABASE = '3D000';
 
 const pool = new ConnectionPool<pg.Client>(
@@ -153,12 +155,15 @@ class PostgresTracker implements Tracker {
   }
 
   async #each<Result>(work: (database: PostgresDatabase, query: Query) => Promise<Result>) {
-    const { server, home } = this.#target;
+    const { server, others, home } = this.#target;
+    const logins = [server.login, ...others];
+    const listing = databasesOf(logins.map(({ user = 'postgres' }) => user));
     const results = new Map<PostgresDatabase, Result>();
-    for (const [oid, name] of await select<[number, string]>(server, DATABASES)) {
+    for (const [oid, name, position] of await select<[number, string, number]>(server, listing)) {
+      const login = logins[Number(position) - 1] ?? server.login;
       const database = this.#databases.get(`${oid} ${name}`) ?? new PostgresDatabase(name, home, this.#isSuperuser);
       this.#databases.set(`${oid} ${name}`, database);
-      results.set(database, await using(server, name, (query) => work(database, query)));
+      results.set(database, await using({ ...server, login }, name, (query) => work(database, query)));
     }
     return results;
   }

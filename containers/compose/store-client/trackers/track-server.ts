@@ -26,17 +26,22 @@ type Done = Partial<Extract<TrackingResult, { status: 'done' }>>;
 /** By system and store. */
 const started = new Map<string, { target: Target; tracker: Tracker; states: Set<number> }>();
 
-async function mostPrivileged(system: TrackedSystem, server: StoreServer, logins: Login[]): Promise<StoreServer> {
-  for (const login of [server.login, ...logins])
-    if (await system.isAdministrator({ ...server, login }).catch(() => false)) return { ...server, login };
-  return server;
+/** An administrator's login suffices. Without one, each service may have a login of its own for its database. */
+async function loginsOf(system: TrackedSystem, server: StoreServer, logins: Login[]): Promise<Omit<Target, 'home'>> {
+  const others: Login[] = [];
+  for (const login of [server.login, ...logins]) {
+    const isAdministrator = await system.isAdministrator({ ...server, login }).catch(() => null);
+    if (isAdministrator) return { server: { ...server, login }, others: [] };
+    if (isAdministrator === false && login.user !== server.login.user) others.push(login);
+  }
+  return { server, others };
 }
 
 async function perform(system: TrackedSystem, request: TrackingRequest): Promise<Done> {
   const { store, server, home, action } = request;
   const id = `${request.system} ${store}`;
   if (action.type === 'start') {
-    const target = { server: await mostPrivileged(system, server, action.logins), home };
+    const target = { ...(await loginsOf(system, server, action.logins)), home };
     const tracker = await system.start(target);
     started.set(id, { target, tracker, states: new Set() });
     return { tables: tracker.tables?.().map((table) => ({ store, ...table })) ?? [] };

@@ -6,7 +6,7 @@ import {
   type RowChange,
   type TrackedTable,
 } from '../../../shared/protocol/store-changes.ts';
-import type { StoreServer } from '../../../shared/protocol/store-client.ts';
+import type { Login, StoreServer } from '../../../shared/protocol/store-client.ts';
 import { Unreadable } from '../readers/reader.ts';
 
 /** Covers the first copy of a large table. */
@@ -33,8 +33,8 @@ export const schemaChanged = (tables: readonly string[]): Unreadable =>
 export type TableChange = Omit<RowChange, 'store'>;
 export type ListedTable = Omit<TrackedTable, 'store'>;
 
-/** The caller replaces `server` when the store has a new address or primary. */
-export type Target = { server: StoreServer; readonly home: string | null };
+/** The caller replaces `server` when the store has a new address or primary. `others` are further logins that it accepts. */
+export type Target = { server: StoreServer; readonly others: readonly Login[]; readonly home: string | null };
 
 /** Its methods are called one at a time. State numbers grow with each save. */
 export type Tracker = {
