@@ -323,14 +323,14 @@ class MysqlTracker implements Tracker {
     await taken.promise;
   }
 
-  /** Neither query needs a privilege. */
-  hasLockWait(): Promise<boolean> {
+  /** Neither query needs a privilege. Waits for rows are only counted. */
+  lockWaits(): Promise<string[]> {
     return using(this.#target.server, async (query) => {
       const [[, rowWaits] = []] = await query(`SHOW GLOBAL STATUS LIKE 'Innodb_row_lock_current_waits'`);
       const others = await query(
-        `SELECT 1 FROM information_schema.processlist WHERE state REGEXP '^(User|Waiting for .*) lock$'`,
+        `SELECT id FROM information_schema.processlist WHERE state REGEXP '^(User|Waiting for .*) lock$'`,
       );
-      return Number(rowWaits) !== 0 || others.length > 0;
+      return [...Array.from({ length: Number(rowWaits) }, (_, index) => `row ${index}`), ...others.map(String)];
     });
   }
 

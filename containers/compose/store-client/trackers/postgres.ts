@@ -146,8 +146,10 @@ class PostgresTracker implements Tracker {
     await this.#each((database, query) => database.setDeadline(query, FAILURE, ms));
   }
 
-  async hasLockWait(): Promise<boolean> {
-    return (await select(this.#target.server, 'SELECT FROM pg_locks WHERE NOT granted LIMIT 1')).length > 0;
+  async lockWaits(): Promise<string[]> {
+    return (
+      await select<[string]>(this.#target.server, 'SELECT virtualtransaction FROM pg_locks WHERE NOT granted')
+    ).flat();
   }
 
   tables(): ListedTable[] {

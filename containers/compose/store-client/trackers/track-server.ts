@@ -23,8 +23,8 @@ const MODULES: Record<ReadableSystem, () => Promise<{ system: TrackedSystem }>> 
 
 type Done = Partial<Extract<TrackingResult, { status: 'done' }>>;
 
-/** By system and store. */
-const started = new Map<string, { target: Target; tracker: Tracker; states: Set<number> }>();
+/** By system and store. `waits` are those from before the experiment, such as a standby's for its leader's lock. */
+const started = new Map<string, { target: Target; tracker: Tracker; states: Set<number>; waits: string[] }>();
 
 /** An administrator's login suffices. Without one, each service may have a login of its own for its database. */
 async function loginsOf(system: TrackedSystem, server: StoreServer, logins: Login[]): Promise<Omit<Target, 'home'>> {
@@ -43,7 +43,7 @@ async function perform(system: TrackedSystem, request: TrackingRequest): Promise
   if (action.type === 'start') {
     const target = { ...(await loginsOf(system, server, action.logins)), home };
     const tracker = await system.start(target);
-    started.set(id, { target, tracker, states: new Set() });
+    started.set(id, { target, tracker, states: new Set(), waits: [] });
     return { tables: tracker.tables?.().map((table) => ({ store, ...table })) ?? [] };
   }
   const entry = started.get(id);
@@ -56,11 +56,16 @@ async function perform(system: TrackedSystem, request: TrackingRequest): Promise
   if (action.type === 'spare') return (await tracker.spare?.(action.table), {});
   if (action.type === 'skip-ids') return (await tracker.skipIds?.(action.count), {});
   if (action.type === 'add') return (await tracker.add?.(action), {});
-  if (action.type === 'locks') return tracker.hasLockWait ? { hasLockWait: await tracker.hasLockWait() } : {};
+  if (action.type === 'locks') {
+    const waits = await tracker.lockWaits?.();
+    return waits ? { hasLockWait: waits.some((wait) => !entry.waits.includes(wait)) } : {};
+  }
   if ('ms' in action) return (await tracker[action.type]?.(action.ms), {});
   if (action.type === 'restore' && !states.has(action.state)) throw refusal(`state ${action.state} was not saved`);
+  if (action.type === 'restore')
+    [entry.waits = []] = await Promise.all([tracker.lockWaits?.(), tracker.restore(action.state)]);
   // A save is repeated if its response was lost.
-  if (action.type === 'restore' || !states.has(action.state)) await tracker[action.type](action.state);
+  else if (!states.has(action.state)) await tracker.save(action.state);
   states.add(action.state);
   return {};
 }

@@ -52,8 +52,8 @@ export type Tracker = {
   pause?(ms: number): Promise<void>;
   fail?(ms: number): Promise<void>;
   expire?(ms: number): Promise<void>;
-  /** Whether any session is waiting for a lock. */
-  hasLockWait?(): Promise<boolean>;
+  /** A key for each wait for a lock, which stays the same while that lasts. */
+  lockWaits?(): Promise<string[]>;
   /** As of the last call. A store of keys has none. */
   tables?(): ListedTable[];
 };

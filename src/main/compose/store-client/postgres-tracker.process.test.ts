@@ -237,17 +237,31 @@ test('a wait for a lock is told from an open transaction', async () => {
   await Promise.all([app.query('COMMIT'), waiting]);
 });
 
+test('a wait from before the restore is not the experiment’s', async () => {
+  const { app, tracked, database } = await setUp();
+  const state = await tracked.save();
+  await app.query('SELECT pg_advisory_lock(1)');
+  const standby = (await connect(database)).query('SELECT pg_advisory_lock(1)');
+  await expect.poll(() => tracked.hasLockWait()).toBe(true);
+  await tracked.restore(state);
+  expect(await tracked.hasLockWait()).toBe(false);
+  await Promise.all([app.query('SELECT pg_advisory_unlock(1)'), standby]);
+});
+
 test('without an administrator, each database is tracked with the login that may open it', async () => {
   const [shop, ledger] = [await createDatabase(), await createDatabase()];
   const handOver = `ALTER DATABASE ${ledger} OWNER TO clerk; REVOKE CONNECT ON DATABASE ${shop}, ${ledger} FROM PUBLIC`;
   await promisify(execFile)('psql', [postgres.url, '-c', handOver]);
-  const logins = [{ user: 'app', database: shop }, { user: 'clerk', database: ledger }];
+  const logins = [
+    { user: 'app', database: shop },
+    { user: 'clerk', database: ledger },
+  ];
   const clients = await Promise.all(logins.map(({ user, database }) => connect(database, user)));
   for (const client of clients) await client.query('CREATE TABLE entries (n int PRIMARY KEY)');
   const tracked = await track({ system: 'postgres', port: postgres.port }, logins, shop);
   const state = await tracked.save();
   for (const client of clients) await client.query('INSERT INTO entries VALUES (1)');
-  expect(summaryOf(await tracked.changes())).toEqual(['entries: ∅ → 1', `${ledger}.entries: ∅ → 1`]);
+  expect(summaryOf(await tracked.changes())).toEqual(['entries: ∅ → 1', `${ledger}.public.entries: ∅ → 1`]);
   await tracked.restore(state);
   for (const client of clients) expect((await client.query('SELECT FROM entries')).rowCount).toBe(0);
 });
