@@ -57,7 +57,8 @@ export class SandboxService {
   /** Set while a run chooses learned requests, which is otherwise refused during a run. */
   isChoosing = false;
   readonly #dependencies: Dependencies;
-  readonly #seen = new Latest<SeenWrite[]>([]);
+  /** Labelling all writes takes long in a large suite, so it is done only for a window that shows them. */
+  readonly #seen = new Latest<() => SeenWrite[]>(() => []);
   #tracked: Tracked | null = null;
 
   constructor(dependencies: Dependencies) {
@@ -67,14 +68,18 @@ export class SandboxService {
   get handlers(): HandlersOf<'sandbox'> {
     return {
       'sandbox.prepare': (input, context) => this.#prepare(input, context?.signal ?? new AbortController().signal),
-      'sandbox.follow': (_, signal) => this.#seen.follow(signal),
+      'sandbox.follow': (_, signal) => this.#follow(signal),
     };
+  }
+
+  async *#follow(signal: AbortSignal): AsyncGenerator<SeenWrite[]> {
+    for await (const list of this.#seen.follow(signal)) yield list();
   }
 
   async close(): Promise<void> {
     const tracked = this.#tracked;
     [this.#tracked, this.#dependencies.learning.onCaptured] = [null, null];
-    this.#seen.set([]);
+    this.#seen.set(() => []);
     await Promise.allSettled([tracked?.gates.close(), tracked?.stores.close()]);
   }
 
@@ -89,7 +94,7 @@ export class SandboxService {
       storeLogin ?? {};
     const stores = await trackStores(session, { ...(user && { user }), ...(password && { password }) });
     const gates = new Gates(session, stores);
-    const publish = (): void => this.#seen.set(seenIn(journey));
+    const publish = (): void => this.#seen.set(() => seenIn(journey));
     const journey = new Journey(stores, gates, await stores.save(), publish);
     this.#tracked = { stores, gates, journey };
     learning.onCaptured = (captured) => journey.add(captured);
