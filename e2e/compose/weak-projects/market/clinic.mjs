@@ -27,6 +27,13 @@ export const clinicRoutes = {
     );
     return add('insert into checkups (weather) values ($1)', weather);
   },
+  // What follows a successful call cannot run in a sandbox.
+  async 'POST /referrals'() {
+    await add('insert into doctors (name) values ($1)', 'referred');
+    if (await fetch('http://registry.example:8025/').catch(() => null))
+      await add('insert into checkups default values');
+    return [202, {}];
+  },
   'POST /doctors': (body) => add('insert into doctors (name) values ($1)', body.name),
   'POST /duties': exclusive('"public"."Duty"', 'select 1 from doctors join "public"."Leave" on owner_id = doctors.id'),
   'POST /leaves': exclusive('"public"."Leave"', 'SELECT 1 FROM ON_DUTY'),

@@ -90,8 +90,15 @@ async function learnRequests(context: Context, preferred: readonly string[]): Pr
     ports.stderr('trying the learned reads\n');
     return client.call('learning.propose', { preferred: [...preferred], rate: options.rate }, { signal });
   });
-  if (result === null)
-    return refuse('learn-failed', [`the command ${failure}.`, ...(options.inPlace ? [] : [JUST_STARTED])], output);
+  if (result === null) {
+    // This throws the refusal that has ended the command, if any. Its notes name the calls that were blocked.
+    const notes = noteLines(await client.call('learning.end', undefined, { signal }));
+    return refuse(
+      'learn-failed',
+      [`the command ${failure}.`, ...notes, ...(options.inPlace ? [] : [JUST_STARTED])],
+      output,
+    );
+  }
   if (result.requests.length === 0)
     return refuse('nothing-learned', ['no request was learned.', ...noteLines(result)], output);
   if (!options.inPlace) return true;
@@ -129,8 +136,6 @@ async function whileUsed<Result>(
       else end = await runCommand(learnFrom, ended, script);
     }
     ended.throwIfAborted();
-    // A refusal ends the command, and is the real cause of its failure.
-    if (isFirst && end.failure !== null) await client.call('learning.end', undefined, { signal });
     return { ...end, result: end.failure === null ? await finish() : null };
   } finally {
     closing.abort();

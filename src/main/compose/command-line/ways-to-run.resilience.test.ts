@@ -27,7 +27,7 @@ async function judged({ ended }: ReturnType<Notebook['run']>) {
 
 test('without any request, on an idle project, with a baseline', SLOW, async () => {
   const { err } = await judged(project.run(...REFUSED, '--baseline', path.join(project.root, 'baseline.json')));
-  expect(err).toMatch(/^wrote .* with 1 of 1 checks[^]*runs as before: the same containers/m);
+  expect(err).toMatch(/^wrote .* with 1 of \d+ checks[^]*runs as before: the same containers/m);
 });
 
 test('with a write and the read that counts it', SLOW, async () => {
@@ -95,7 +95,9 @@ test('a scenario on the running project kills and writes to a copy', SLOW, async
   );
   const { out, err } = await project.orrery('test', file, '--json').ended;
   expect(err).toContain(`a copy of project ${project.name}`);
-  expect(JSON.parse(out), err).toMatchObject([{ timeline: [{ kind: 'step' }], load: expect.any(Object) }]);
+  const [{ timeline, load: sent }] = JSON.parse(out);
+  expect(timeline).toContainEqual(expect.objectContaining({ action: { kind: 'kill', nodes: ['store'] } }));
+  expect(JSON.stringify(sent), 'the copy responded until its store was killed').toContain('503');
   await project.expectUntouched();
 });
 

@@ -71,7 +71,7 @@ export class LearningService {
   /** Also receives each request of a first capture. */
   onCaptured: ((captured: Noted['captured']) => void) | null = null;
   /** Null unless a copy is open. */
-  copy: () => Pick<CopyAccess, 'openGateway' | 'closeGateway'> | null = () => null;
+  copy: () => Pick<CopyAccess, 'openGateway' | 'closeGateway' | 'blocked'> | null = () => null;
   readonly #connect: () => Client;
   readonly #tapOf: TapOf;
   readonly #readSecrets: () => Promise<string[]>;
@@ -371,7 +371,7 @@ export class LearningService {
 
   #notes(): ResilienceMessage[] {
     const { requests, notes } = this.#notebook;
-    if (this.#connections === null) return [];
+    if (this.#connections === null) return this.copy()?.blocked.notes ?? [];
     const exits = this.#nodes
       .filter((node) => isDown(node) && (!hasFinished(node) || requests.size === 0))
       .map(({ node, tombstone }) =>

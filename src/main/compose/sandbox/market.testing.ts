@@ -1,4 +1,4 @@
-/** Runs `orrery resilience --sandbox` on e2e/compose/weak-projects/market. */
+/** Runs `orrery resilience` on e2e/compose/weak-projects/market. */
 import { cpSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
@@ -36,7 +36,7 @@ export function openMarket(script: string, profile = '', exitCode = 0) {
     return JSON.parse(out) as Report;
   }
   const smoke = `"${process.execPath}" "${path.join(folder, script)}"`;
-  return { home, run, test: (...args: string[]) => run(folder, '--sandbox', '--learn-from', smoke, ...args) };
+  return { home, run, test: (...args: string[]) => run(folder, '--learn-from', smoke, ...args) };
 }
 
 const shortName = (request: string): string => request.replace('api:8000', '');

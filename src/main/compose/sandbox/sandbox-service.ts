@@ -86,10 +86,12 @@ export class SandboxService {
   async #prepare({ storeLogin }: InputOf<'sandbox.prepare'>, signal: AbortSignal): Promise<null> {
     const { learning, connect } = this.#dependencies;
     const session = this.#dependencies.session();
-    if (session.project.copy === undefined) throwUsageError('a sandbox needs a copy of the project');
+    const copy = this.#dependencies.copy() ?? throwUsageError('a sandbox needs a copy of the project');
     await this.close();
     const client = connect();
-    await awaitReady(client, signal).finally(() => client.close());
+    await awaitReady(client, signal)
+      .catch((error: unknown) => Promise.reject(copy.explain(error)))
+      .finally(() => client.close());
     const { user = process.env['ORRERY_STORE_USER'], password = process.env['ORRERY_STORE_PASSWORD'] } =
       storeLogin ?? {};
     const stores = await trackStores(session, { ...(user && { user }), ...(password && { password }) });

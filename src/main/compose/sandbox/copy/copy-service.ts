@@ -40,6 +40,8 @@ export type CopyAccess = {
   /** What the copy lacks, for the report. */
   notes: ResilienceMessage[];
   blocked: BlockedCalls;
+  /** Adds the hosts that the copy could not reach to an error of its start. */
+  explain(failure: unknown): unknown;
   /** See `Gateway`. */
   openGateway(hasCommand: boolean, signal: AbortSignal): Promise<AbortSignal>;
   closeGateway(): Promise<void>;
@@ -62,7 +64,7 @@ async function fillFromOriginal(copy: ProjectCopy, survey: Survey, signal: Abort
 function withBlockedHosts(failure: unknown, { networks }: ProjectCopy): unknown {
   const { code, details } = toOrreryError(failure);
   const hosts = [...new Set([...networks.lookups.keys()].map((key) => key.split(' ')[1]))].join(', ');
-  if (code !== 'compose-failed' || hosts === '') return failure;
+  if (!['compose-failed', 'project-unwell'].includes(code) || hosts === '') return failure;
   const reason = `${String(details['reason'])}; the copy could not reach ${hosts}, which --allow-outside would allow`;
   return new OrreryError(code, { ...details, reason });
 }
@@ -198,6 +200,7 @@ export class CopyService {
     this.access = {
       notes: notes.filter(({ text }) => /\.(?:lacks|not-ready)$/.test(text)),
       blocked,
+      explain: (failure) => withBlockedHosts(failure, copy),
       openGateway: (hasCommand, aborted) => copy.gateway.open(hasCommand, volumesOf(survey), aborted),
       closeGateway: () => copy.gateway.close(),
     };

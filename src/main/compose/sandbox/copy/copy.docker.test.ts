@@ -2,6 +2,8 @@
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
@@ -176,6 +178,24 @@ describe('a running project', () => {
       message: expect.stringContaining(`${name}-backup, which is not part of the project, can write to the volume`),
     });
     await expectUntouched();
+  });
+
+  test('a server on this machine is out of reach, unless the outside is allowed', async () => {
+    const host = await docker('network', 'inspect', '--format', '{{(index .IPAM.Config 0).Gateway}}', 'bridge');
+    const server = createServer((_, response) => response.end('reached'));
+    onTestFinished(() => void server.close());
+    await once(server.listen(0, host), 'listening');
+    const client = await openPanel();
+    for (const [allowsOutside, expected] of [
+      [false, 'refused'],
+      [true, 'reached'],
+    ] as const) {
+      await client.call('copy.open', { ...request, allowsOutside });
+      expect(await project.sendToCopy(client, 'GET', `/call?${host}:${(server.address() as AddressInfo).port}`)).toBe(
+        expected,
+      );
+      await client.call('copy.close', undefined);
+    }
   });
 
   test('an exit while the copy is made, as after Ctrl-C, brings it back', async () => {

@@ -5,6 +5,7 @@ import type { FailoverStart } from '#contract/failover-schema.ts';
 import type { ErrorBody } from '#protocol/errors.ts';
 import { SENTINEL } from '#core/compose/failover/store.ts';
 import { fireAndForget, onFormSubmit, onSingleClick } from '../../shared/event-handlers.ts';
+import { describeReported } from '../../shared/messages/describe-error.ts';
 import { t } from '../messages/i18n.ts';
 import { TextBox } from '../../shared/ui/fields.tsx';
 import { Dialog } from '../../shared/ui/layout.tsx';
@@ -14,15 +15,14 @@ export function StartQuestion({ failure }: { failure: ErrorBody }) {
   // The start request to resend with the user's input. Null if the prompt was dismissed or another window started the
   // test.
   const request = useFailover((failover) => failover.request);
+  const { what, todo } = describeReported(failure);
   if (failure.code === 'consent-required')
-    return request === null ? null : <ConsentDialog request={request} warning={failure.error} />;
+    return request === null ? null : <ConsentDialog request={request} warning={what} />;
   if (failure.code === 'store-login-failed' && request !== null)
-    return (
-      <LoginDialog request={request} error={failure.error} isSentinel={failure.details?.['product'] === SENTINEL} />
-    );
+    return <LoginDialog request={request} error={what} isSentinel={failure.details?.['product'] === SENTINEL} />;
   return (
     <div className="alert" role="alert">
-      <strong>{failure.error}</strong> {failure.todo}
+      <strong>{what}</strong> {todo}
     </div>
   );
 }

@@ -22,6 +22,7 @@ import { followResilience, setSetupOpen, setTab, useProjectState, useResilience 
 import { isAboutRequests, translate } from './resilience-view.ts';
 import { Results } from './Results.tsx';
 import { Running } from './Running.tsx';
+import { describeReported } from '../../shared/messages/describe-error.ts';
 import { RunsTab } from './runs/RunsTab.tsx';
 import { LoginRequest } from './setup/LearnedRequests.tsx';
 import { Setup } from './setup/Setup.tsx';
@@ -102,7 +103,7 @@ function ProjectTest({ project }: { project: string }) {
             t('resilience.no-traffic', { project })
           ) : (
             <>
-              <strong>{failure.error}</strong> {failure.todo}
+              <strong>{describeReported(failure).what}</strong> {describeReported(failure).todo}
             </>
           )}
         </div>

@@ -42,6 +42,14 @@ export function CopyControls({ plan, learning, isNext }: Props) {
           {t('resilience.on-copy.lacking', { names: lacking.join(', ') })}
         </p>
       )}
+      {learning.notes
+        .filter(({ text }) => text === 'resilience.copy.blocked')
+        .map(translate)
+        .map((note) => (
+          <p key={note} className="dotted" data-tone="retry">
+            {note}.
+          </p>
+        ))}
       {learning.phase === 'idle' ? (
         <div className="row">
           <Button
