@@ -59,7 +59,10 @@ export class Admission {
     // The client has left already, or is on another machine or in a container.
     if (sockets.length === 0) return this.#hasContainers();
     const candidates = processIds().filter((pid) => !this.#earlier.has(pid));
-    const own = new Set(processesOf(this.#command(), candidates).flatMap(socketsOf));
+    const processes = processesOf(this.#command(), candidates);
+    // Before and after the command, a client loses nothing but its connection, and cannot spoil what is learned.
+    if (processes.length === 0) return false;
+    const own = new Set(processes.flatMap(socketsOf));
     let hasLeft = false;
     for (const inode of sockets.filter((one) => !this.#admitted.has(one))) {
       const owner = own.has(inode) ? null : ownerOf(inode);
