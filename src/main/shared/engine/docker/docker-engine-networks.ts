@@ -17,11 +17,10 @@ export type RelayOptions = {
   job: RelayJob;
   network: string;
   labels: Record<string, string>;
-  /** For each of the job's routes, where it is published. The engine chooses a port that is not given. */
-  bindings: { address: string; port?: number }[];
+  /** For each of the job's routes, where it is published. */
+  bindings: { address: string; port: number }[];
 };
-/** `hostPorts` has the published port of each route. */
-export type RelayProcess = TapProcess & { id: string; name: string; hostPorts: number[] };
+export type RelayProcess = TapProcess & { id: string; name: string };
 
 export class DockerNetworks {
   readonly #helpers: Omit<DockerTapsOptions, 'hasControlGroups'>;
@@ -65,7 +64,7 @@ export class DockerNetworks {
     const placement = { arguments: [], rights: { NetworkMode: network } };
     const { name = '', ...base } = tapOptions('relay', await image(), { ...helperLabels, ...labels }, placement);
     const ports = job.routes.map(({ listen }) => `${listen}/tcp`);
-    const published = bindings.map(({ address, port = '' }) => [{ HostIp: address, HostPort: String(port) }]);
+    const published = bindings.map(({ address, port }) => [{ HostIp: address, HostPort: String(port) }]);
     const container = await client.call(
       client.docker.createContainer({
         ...base,
@@ -82,8 +81,6 @@ export class DockerNetworks {
         },
       }),
     );
-    const relay = await startOrRemove(client, container);
-    const { Ports } = (await client.call(container.inspect())).NetworkSettings;
-    return { ...relay, id: container.id, name, hostPorts: ports.map((port) => Number(Ports[port]?.[0]?.HostPort)) };
+    return { ...(await startOrRemove(client, container)), id: container.id, name };
   }
 }

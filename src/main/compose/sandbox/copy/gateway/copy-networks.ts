@@ -1,4 +1,6 @@
 /** The networks of a copy, and the relay through which Orrery reaches it. The relay is also the copy's name server. */
+import { once } from 'node:events';
+import { createServer, type AddressInfo } from 'node:net';
 import { OrreryError } from '#protocol/errors.ts';
 import type { RelayMessage } from '#protocol/relay.ts';
 import { missingNetworks, resolverOf, type CopyNetwork } from '#core/compose/sandbox/copy/networks.ts';
@@ -7,6 +9,7 @@ import { copyLabels, type CopyRef } from '../../../../shared/engine/docker/docke
 import type { RelayProcess } from '../../../../shared/engine/docker/docker-engine-networks.ts';
 import { lastAddresses } from '../../../../shared/engine/docker/docker-engine-store-clients.ts';
 import type { CopyEngine } from '../copy-engine.ts';
+import { whenPortsAreFree } from '../original/freeze.ts';
 import type { Survey } from '../survey.ts';
 
 /** `listen` is the relay's own port, and `host` where that is published. */
@@ -27,6 +30,15 @@ export function followRelay(relay: RelayProcess, onMessage: (message: RelayMessa
   };
   read().catch(reject);
   return promise;
+}
+
+/** An engine in a virtual machine might choose a port at which another program answers here, and would get the writes. */
+async function freePorts(count: number): Promise<number[]> {
+  const servers = Array.from({ length: count }, () => createServer().listen(0, '127.0.0.1'));
+  await Promise.all(servers.map((server) => once(server, 'listening')));
+  const ports = servers.map((server) => (server.address() as AddressInfo).port);
+  await Promise.all(servers.map((server) => once(server.close(), 'close')));
+  return ports;
 }
 
 export class CopyNetworks {
@@ -74,25 +86,28 @@ export class CopyNetworks {
       listen: FIRST_RELAY_PORT + index,
     }));
     await networks.create({ name: this.entrance, labels, access: 'open' });
-    const relay = await networks.startRelay({
-      job: {
-        routes: ports.map(({ listen, container: host, target: port }) => ({ listen, host, port })),
-        resolver: resolverOf(
-          original,
-          services,
-          ports.map(({ container }) => container),
-        ),
-      },
-      network: this.entrance,
-      labels,
-      bindings: ports.map(({ address }) => ({ address: /^(?:|0\.0\.0\.0|::)$/.test(address) ? '127.0.0.1' : address })),
+    const job = {
+      routes: ports.map(({ listen, container: host, target: port }) => ({ listen, host, port })),
+      resolver: resolverOf(
+        original,
+        services,
+        ports.map(({ container }) => container),
+      ),
+    };
+    const relay = await whenPortsAreFree(async () => {
+      const free = await freePorts(ports.length);
+      this.ports = ports.map((port, index) => ({ ...port, host: free[index] ?? 0 }));
+      const bindings = this.ports.map(({ address, host }) => ({
+        address: /^(?:|0\.0\.0\.0|::)$/.test(address) ? '127.0.0.1' : address,
+        port: host,
+      }));
+      return networks.startRelay({ job, network: this.entrance, labels, bindings });
     });
     await followRelay(relay, (message) => {
       if (message.type !== 'lookup') return;
       const key = `${message.from} ${message.host}`;
       this.lookups.set(key, (this.lookups.get(key) ?? 0) + 1);
     });
-    this.ports = ports.map((port, index) => ({ ...port, host: relay.hostPorts[index] ?? 0 }));
     return relay;
   }
 }
