@@ -1,6 +1,4 @@
 /** Lists and controls the containers of Compose projects through the Docker API. Never creates any. */
-import { addAbortSignal } from 'node:stream';
-import { text } from 'node:stream/consumers';
 import { finished } from 'node:stream/promises';
 import type Docker from 'dockerode';
 import { z } from 'zod';
@@ -12,6 +10,7 @@ import type { ProjectLeftovers } from '#core/shared/services/project.ts';
 import type { DockerClient } from './docker-engine-client.ts';
 import { runHook } from './docker-engine-hooks.ts';
 import { nullIfUnknown, ignoreNotModified } from './docker-errors.ts';
+import { commandLinesIn, outputIn, processesIn, type ContainerProcess } from './docker-engine-processes.ts';
 import { addressesIn, readContainer, readProjects } from './docker-engine-project-container.ts';
 import { STORE_CLIENT_LABEL } from './docker-engine-store-clients.ts';
 import { containerEvents, dockerLogs, dockerStats, untilAborted, wasOomKilled } from './docker-engine-streams.ts';
@@ -24,7 +23,6 @@ const HEALTH_LIMIT_MS = 10_000;
 /** Timeout for stopping or restarting a container. Allows for a `stop_grace_period` far above the default of 10 s. */
 const STOP_LIMIT_MS = 600_000;
 
-const processList = z.object({ Titles: z.array(z.string()).optional(), Processes: z.array(z.array(z.string())) });
 const origins = z.array(z.unknown()).nullish();
 const imageOrigin = z.object({ Identity: z.object({ Pull: origins, Build: origins }) });
 
@@ -293,28 +291,16 @@ export class DockerProjects {
     return code === 0 && !isRunning;
   }
 
-  /** The command lines of a container's processes. They can hold secrets. */
-  async commandLines(node: string, id: string): Promise<string[]> {
-    return (await this.processes(node, id)).map(({ commandLine }) => commandLine);
+  commandLines(node: string, id: string): Promise<string[]> {
+    return commandLinesIn(this.#client, node, id);
   }
 
-  async processes(node: string, id: string): Promise<{ pid: number; parent: number; commandLine: string }[]> {
-    const { docker, call } = this.#client;
-    const { Titles = [], Processes } = processList.parse(await call(docker.getContainer(id).top(), { node }));
-    return Processes.map((columns) => ({
-      pid: Number(columns[Titles.indexOf('PID')]),
-      parent: Number(columns[Titles.indexOf('PPID')]),
-      commandLine: columns.at(-1) ?? '',
-    }));
+  processes(node: string, id: string): Promise<ContainerProcess[]> {
+    return processesIn(this.#client, node, id);
   }
 
-  /** Runs a short command in a container and returns its output. */
-  async readOutput(node: string, id: string, command: string[]): Promise<string> {
-    const { docker, call } = this.#client;
-    // Request a TTY, so that the engine sends plain output without the headers that separate stdout from stderr.
-    const exec = await call(docker.getContainer(id).exec({ Cmd: command, AttachStdout: true, Tty: true }), { node });
-    const output = await call(exec.start({ Tty: true }), { node });
-    return text(addAbortSignal(AbortSignal.timeout(HEALTH_LIMIT_MS), output));
+  readOutput(node: string, id: string, command: string[]): Promise<string> {
+    return outputIn(this.#client, node, id, command);
   }
 
   /** Unpauses the given containers; returns how many were paused. */

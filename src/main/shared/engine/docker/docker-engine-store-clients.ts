@@ -9,6 +9,7 @@ import { extract } from 'tar-stream';
 import { OrreryError } from '#protocol/errors.ts';
 import type { ContainerLaunch } from '#core/shared/services/container.ts';
 import type { TapProcess } from '../tap-host.ts';
+import { commandLinesIn } from './docker-engine-processes.ts';
 import { addressesIn } from './docker-engine-project-container.ts';
 import { LOW_MEMORY_FLAGS, startOrRemove, tapOptions, type DockerTapsOptions } from './docker-engine-taps.ts';
 
@@ -86,17 +87,8 @@ export class DockerStoreClients {
     return { ...(await startOrRemove(client, container)), join };
   }
 
-  /**
-   * Returns the command lines of a container's processes. If the engine cannot list processes, returns the container's
-   * main command instead.
-   */
-  async processes(id: string): Promise<string[]> {
-    const { docker, call } = this.#options.client;
-    const container = docker.getContainer(id);
-    const listing = await call<{ Processes: string[][] | null }>(container.top()).catch(() => null);
-    if (listing?.Processes) return listing.Processes.map((columns) => columns.at(-1) ?? '');
-    const { Path, Args } = await call(container.inspect(), { node: id });
-    return [[Path, ...Args].join(' ')];
+  processes(id: string): Promise<string[]> {
+    return commandLinesIn(this.#options.client, id, id);
   }
 
   /**

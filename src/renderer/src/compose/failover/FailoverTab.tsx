@@ -12,7 +12,7 @@ import {
   type FailoverReport,
 } from '#core/compose/failover/report.ts';
 import type { ReplicatedStore } from '#core/shared/state/replicated-store.ts';
-import { onSingleClick } from '../../shared/event-handlers.ts';
+import { fireAndForget } from '../../shared/event-handlers.ts';
 import { StopTest } from '../../shared/parts/RunningTest.tsx';
 import { t } from '../messages/i18n.ts';
 import { useIsLive } from '../../shared/player/playback.ts';
@@ -95,7 +95,7 @@ function StartControls({ service, isLive }: { service: string | undefined; isLiv
       <Button
         variant="filled"
         disabled={!isLive || faults.length === 0 || clientOptions === null}
-        onClick={onSingleClick(start)}
+        onClick={() => fireAndForget(start())}
       >
         {t('failover.start')}
       </Button>

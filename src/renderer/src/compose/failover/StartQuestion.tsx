@@ -4,7 +4,7 @@ import { useState } from 'react';
 import type { FailoverStart } from '#contract/failover-schema.ts';
 import type { ErrorBody } from '#protocol/errors.ts';
 import { SENTINEL } from '#core/compose/failover/store.ts';
-import { fireAndForget, onFormSubmit, onSingleClick } from '../../shared/event-handlers.ts';
+import { fireAndForget, onFormSubmit } from '../../shared/event-handlers.ts';
 import { describeReported } from '../../shared/messages/describe-error.ts';
 import { t } from '../messages/i18n.ts';
 import { TextBox } from '../../shared/ui/fields.tsx';
@@ -40,7 +40,7 @@ function ConsentDialog({ request, warning }: { request: FailoverStart; warning: 
         <Button
           color="red"
           variant="outline"
-          onClick={onSingleClick(() => startFailover({ ...request, acceptsDataLoss: true }))}
+          onClick={() => fireAndForget(startFailover({ ...request, acceptsDataLoss: true }))}
         >
           {t('failover.consent.accept')}
         </Button>

@@ -33,14 +33,14 @@ export const resilienceWrites = {
     'Borrando el entorno aislado de {project}',
   ],
   'resilience.on-copy.safe': [
-    'The copy cannot write to your data.',
-    'La copie ne peut pas écrire dans vos données.',
-    'La copia no puede escribir en sus datos.',
+    'The sandbox cannot write to your data.',
+    'Le bac à sable ne peut pas écrire dans vos données.',
+    'El entorno aislado no puede escribir en sus datos.',
   ],
   'resilience.on-copy.allow-outside': [
-    'Let the copy call the outside, such as real mail or payment providers',
-    'Laisser la copie appeler l’extérieur, par exemple de vrais services de courriel ou de paiement',
-    'Permitir que la copia llame al exterior, como a proveedores reales de correo o de pago',
+    'Let the sandbox call the outside, such as real mail or payment providers',
+    'Laisser le bac à sable appeler l’extérieur, par exemple de vrais services de courriel ou de paiement',
+    'Permitir que el entorno aislado llame al exterior, como a proveedores reales de correo o de pago',
   ],
   'resilience.on-copy.accept-loss': ['Stop it anyway', 'L’arrêter quand même', 'Detenerlo de todos modos'],
   'resilience.on-copy.open': [

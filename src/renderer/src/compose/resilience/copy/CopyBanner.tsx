@@ -1,7 +1,7 @@
 /** States on every page that it shows a copy of the project, and offers to delete it. */
 import { Button } from '@mantine/core';
 import { useEffect } from 'react';
-import { onSingleClick } from '../../../shared/event-handlers.ts';
+import { fireAndForget } from '../../../shared/event-handlers.ts';
 import { useRunningTest } from '../../../shared/parts/RunningTest.tsx';
 import { useCluster } from '../../../shared/stores/cluster-store.ts';
 import { t } from '../../messages/i18n.ts';
@@ -20,7 +20,7 @@ export function CopyBanner() {
       <Button
         disabled={test !== undefined}
         title={t('resilience.on-copy.delete-hint')}
-        onClick={onSingleClick(deleteCopy)}
+        onClick={() => fireAndForget(deleteCopy())}
       >
         {t('resilience.on-copy.delete')}
       </Button>

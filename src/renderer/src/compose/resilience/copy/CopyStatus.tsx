@@ -1,6 +1,6 @@
 /** The progress of opening or deleting a copy, and how that ended. */
 import { Button, Loader } from '@mantine/core';
-import { onSingleClick } from '../../../shared/event-handlers.ts';
+import { fireAndForget } from '../../../shared/event-handlers.ts';
 import { useCluster, useProgress } from '../../../shared/stores/cluster-store.ts';
 import { EmptyState } from '../../../shared/ui/layout.tsx';
 import { t } from '../../messages/i18n.ts';
@@ -15,7 +15,7 @@ export function CopyProgress() {
     <EmptyState title={t(`resilience.on-copy.${name}`, { project })} text={t('resilience.on-copy.safe')}>
       <Loader size="sm" />
       <span className="mono dim">{text}</span>
-      {step === 'opening' && <Button onClick={onSingleClick(deleteCopy)}>{t('action.cancel')}</Button>}
+      {step === 'opening' && <Button onClick={() => fireAndForget(deleteCopy())}>{t('action.cancel')}</Button>}
     </EmptyState>
   );
 }

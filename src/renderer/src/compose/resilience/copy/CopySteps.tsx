@@ -3,7 +3,7 @@ import { Button, Checkbox, Loader } from '@mantine/core';
 import type { LearningState } from '#contract/learning-schema.ts';
 import type { SeenWrite } from '#contract/sandbox-schema.ts';
 import { callPanel } from '../../../shared/actions.ts';
-import { onSingleClick } from '../../../shared/event-handlers.ts';
+import { fireAndForget } from '../../../shared/event-handlers.ts';
 import { Table } from '../../../shared/ui/Table.tsx';
 import { t } from '../../messages/i18n.ts';
 import { startLearning } from '../learning-store.ts';
@@ -55,14 +55,14 @@ export function CopyControls({ plan, learning, isNext }: Props) {
           <Button
             variant={isNext ? 'filled' : 'default'}
             disabled={!plan.isAccepted}
-            onClick={onSingleClick(learnOnCopy)}
+            onClick={() => fireAndForget(learnOnCopy())}
           >
             {t(isOpen ? 'resilience.on-copy.again' : 'resilience.on-copy.start')}
           </Button>
         </div>
       ) : (
         <Capturing state={learning}>
-          <Button onClick={onSingleClick(() => callPanel('learning.end', undefined))}>
+          <Button onClick={() => fireAndForget(callPanel('learning.end', undefined))}>
             {translate({ text: 'resilience.learn.done' })}
           </Button>
         </Capturing>

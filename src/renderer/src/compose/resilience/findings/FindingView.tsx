@@ -9,7 +9,7 @@ import type { Finding, ServiceSetting } from '#core/compose/resilience/result/fi
 import { checksOf, type ResilienceReport } from '#core/compose/resilience/result/report.ts';
 import { joinMessages } from '#core/compose/resilience/texts/texts.ts';
 import { cutSequence } from '#core/compose/diagrams/weakness-sequence.ts';
-import { onSingleClick } from '../../../shared/event-handlers.ts';
+import { fireAndForget } from '../../../shared/event-handlers.ts';
 import { SequenceDiagram } from '../../../shared/features/sequence/SequenceDiagram.tsx';
 import { useCluster } from '../../../shared/stores/cluster-store.ts';
 import { t } from '../../messages/i18n.ts';
@@ -69,7 +69,7 @@ export function FindingView({ finding, report, state, isLive, number, isOpen = f
           <Button
             title={t('resilience.retest-hint')}
             disabled={state.progress !== null}
-            onClick={onSingleClick(() => retest(report, finding))}
+            onClick={() => fireAndForget(retest(report, finding))}
           >
             {t('resilience.retest')}
           </Button>

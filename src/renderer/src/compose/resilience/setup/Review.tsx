@@ -2,7 +2,7 @@
 import { Button } from '@mantine/core';
 import { edgeText } from '#core/compose/resilience/edge.ts';
 import { previewRun } from '#core/compose/resilience/planning/preview.ts';
-import { onSingleClick } from '../../../shared/event-handlers.ts';
+import { fireAndForget } from '../../../shared/event-handlers.ts';
 import { useCluster } from '../../../shared/stores/cluster-store.ts';
 import { allConnections, useSamplesTick } from '../../../shared/stores/samples-store.ts';
 import { t } from '../../messages/i18n.ts';
@@ -85,7 +85,7 @@ export function Review({ workload, isOnCopy, isNext, isReady }: Props) {
         <Button
           variant={isNext ? 'filled' : 'default'}
           disabled={isEmpty || !isReady}
-          onClick={onSingleClick(() => startResilience(checks))}
+          onClick={() => fireAndForget(startResilience(checks))}
         >
           {t('resilience.start')}
         </Button>
