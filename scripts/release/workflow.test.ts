@@ -23,7 +23,7 @@ test('actionlint accepts every workflow and rejects a broken one', async () => {
 test("the guide's job is valid, tests writes against a baseline, and uses nothing that a fork lacks", async () => {
   const [, job = ''] = /^```yaml\r?\n([^]*?)^```/m.exec(read('docs/resilience-ci.md')) ?? [];
   expect((await createLinter())(job, RELEASE).filter(({ kind }) => kind !== 'runner-label')).toEqual([]);
-  expect(job).toMatch(/--sandbox --learn-from \S+\s+--baseline /);
+  expect(job).toMatch(/resilience \. --learn-from \S+\s+--baseline /);
   expect(job).not.toMatch(/\b(vars|secrets)\./);
 });
 
