@@ -10,7 +10,7 @@ import { t } from '../../messages/i18n.ts';
 
 function savePage(report: ResilienceReport): void {
   // A report keeps no bodies or cookies, so the command learns the requests again.
-  const command = `orrery resilience . --learn${report.writes ? ' --sandbox' : ''} --update`;
+  const command = 'orrery resilience . --learn --update';
   saveFile(`${report.project}-resilience.html`, new Blob([reportHtml(report, command)], { type: 'text/html' }));
 }
 
