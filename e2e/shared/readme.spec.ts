@@ -96,7 +96,7 @@ async function buyTicket({ stderr, stdin }: ChildProcess): Promise<void> {
 test("the guide's weak spot is found, fixed and retested as printed @docker @resilience @slow", async ({ own }) => {
   test.setTimeout(STAGE_TIMEOUT_MS);
   const guide = readFileSync(path.join(ROOT, 'docs/resilience-direct.md'), 'utf8');
-  const example = /^## Try it\r?\n([^]*?)^## /m.exec(guide)?.[1] ?? '';
+  const example = /^## Writes without a database\r?\n([^]*?)^## /m.exec(guide)?.[1] ?? '';
   const sessions = [...example.matchAll(/^```console\r?\n\$ (.+)([^]*?)^```/gm)];
   const [, before = '', after = ''] = /^```diff\r?\n-(.+)\r?\n\+(.+)/m.exec(example) ?? [];
   expect(sessions).toHaveLength(2);
@@ -106,11 +106,7 @@ test("the guide's weak spot is found, fixed and retested as printed @docker @res
   cpSync(path.join(ROOT, 'examples/tickets'), folder, { recursive: true });
   const run = async ([, command = '', output = '']: readonly string[] = []): Promise<void> => {
     const options = { cwd: ROOT, env: { ...process.env, ORRERY_HOME: own.home } };
-    // Without a terminal there is no prompt, so an option allows the write.
-    const running = promisify(exec)(
-      `${command.replace('examples/tickets', `"${folder}"`)} --write "POST /buy"`,
-      options,
-    );
+    const running = promisify(exec)(command.replace('examples/tickets', `"${folder}"`), options);
     const [{ stdout }] = await Promise.all([running, buyTicket(running.child)]);
     // How many writes are sent varies. The guide writes … for lines that it leaves out.
     const comparable = (text: string): string =>

@@ -37,6 +37,7 @@ const LONGEST: Record<string, string[]> = {
     'tap',
   ],
   resilience: [
+    'interruptions',
     'studio',
     'mill',
     'real-apps-wordpress',
@@ -48,6 +49,7 @@ const LONGEST: Record<string, string[]> = {
     'real-apps-celery',
     'checkout-jobs',
     'ferry',
+    'ways-to-run',
     'desktop',
     'tower',
     'club',
