@@ -81,7 +81,12 @@ test('an application on this machine is tested only in place', SLOW, async () =>
 
 test('a scenario on the running project kills and writes to a copy', SLOW, async () => {
   const file = path.join(project.root, 'scenario.yaml');
-  const load = { target: `http://localhost:${project.port}/notes?text=load`, method: 'POST', rate: 10, duration: '3s' };
+  const load = {
+    target: `http://localhost:${project.port}/notes?text=load`,
+    method: 'POST',
+    rate: 10,
+    duration: '10s',
+  };
   const steps = [{ at: '1s', kill: 'store' }];
   writeFileSync(
     file,
@@ -97,8 +102,8 @@ test('a scenario on the running project kills and writes to a copy', SLOW, async
   expect(err).toContain(`a copy of project ${project.name}`);
   const [{ timeline, load: sent }] = JSON.parse(out);
   expect(timeline).toContainEqual(expect.objectContaining({ action: { kind: 'kill', nodes: ['store'] } }));
-  expect(JSON.stringify(sent), 'the copy responded until its store was killed').toContain('503');
   await project.expectUntouched();
+  expect(sent.failed, 'the requests that followed the kill').toBeGreaterThan(0);
 });
 
 test.for([

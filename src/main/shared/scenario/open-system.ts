@@ -133,15 +133,15 @@ export function resolveUrl(snapshot: ClusterSnapshot, address: string, allowed: 
   const url = findUrl(snapshot, address);
   const host = URL.canParse(url) ? remoteHostOf(url) : null;
   if (host !== null) requireAllowedHosts([host], allowed);
-  return host === null ? onCopy(url, snapshot) : url;
+  return onCopy(url, snapshot);
 }
 
 /** While a copy is open, a local URL with the original's port must not reach the original. */
-function onCopy(address: string, { nodes }: ClusterSnapshot): string {
+export function onCopy(address: string, { nodes }: ClusterSnapshot): string {
   const url = URL.parse(address);
   const port = Number(url?.port || (url?.protocol === 'https:' ? 443 : 80));
   const relayed = nodes.flatMap(({ service }) => service?.ports ?? []).find(({ original }) => original === port);
-  if (url === null || relayed === undefined) return address;
+  if (url === null || relayed === undefined || remoteHostOf(address) !== null) return address;
   url.port = String(relayed.host);
   return url.href;
 }
