@@ -1,13 +1,14 @@
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import path from 'node:path';
+import { gunzipSync } from 'node:zlib';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { guideFiles } from './guide-plugin.ts';
 import { createSearch, type GuideSection } from './renderer/src/shared/guide/find-sections.ts';
 
 test('the first search result answers a question', () => {
-  const index = guideFiles().find(({ fileName }) => fileName === 'guide/search.json');
-  const search = createSearch(JSON.parse(String(index?.source)) as GuideSection[]);
+  const index = guideFiles().find(({ fileName }) => fileName === 'guide/search.json.gz');
+  const search = createSearch(JSON.parse(String(gunzipSync(index?.source ?? ''))) as GuideSection[]);
   const answerTo = (question: string) => search(question)[0]?.section.href;
   expect(answerTo('How do I import a CSV file?')).toMatch(/^records\.html#.*import/);
   expect(answerTo('change language')).toBe('pages.html#change-the-language');

@@ -5,6 +5,7 @@
 import { existsSync, globSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { gzipSync } from 'node:zlib';
 import { Marked } from 'marked';
 import type { Plugin } from 'vite';
 
@@ -153,7 +154,8 @@ export function guideFiles(): { fileName: string; source: string | Buffer }[] {
     })),
     ...findFiles('docs/**/*.{jpg,png,svg,json}').map((file) => copy(file, hrefOf(file))),
     copy(STYLE, 'guide.css'),
-    { name: 'search.json', source: JSON.stringify(index) },
+    // The installed package has a size limit.
+    { name: 'search.json.gz', source: gzipSync(JSON.stringify(index)) },
   ].map(({ name, source }) => ({ fileName: `guide/${name}`, source }));
 }
 

@@ -42,6 +42,7 @@ const TYPES: Readonly<Record<string, string>> = {
   '.ico': 'image/x-icon',
   '.woff2': 'font/woff2',
   '.woff': 'font/woff',
+  '.gz': 'application/gzip',
   '.orrery': 'application/octet-stream',
 };
 

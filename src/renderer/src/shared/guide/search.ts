@@ -25,8 +25,9 @@ function itemOf({ section: { href, page, heading }, excerpt: [before, match, aft
 }
 
 async function loadIndex(): Promise<Search> {
-  const response = await fetch(new URL('search.json', root));
-  return createSearch((await response.json()) as GuideSection[]);
+  const { body } = await fetch(new URL('search.json.gz', root));
+  const sections = new Response(body?.pipeThrough(new DecompressionStream('gzip')));
+  return createSearch((await sections.json()) as GuideSection[]);
 }
 
 async function update(): Promise<void> {
