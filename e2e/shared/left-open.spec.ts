@@ -30,7 +30,9 @@ function linesOf(page: Page): Promise<string[]> {
   return page.getByRole('main').evaluate((main: HTMLElement) => {
     const copy = main.cloneNode(true) as HTMLElement;
     // The doctor shows when it last checked. Routing decisions are sampled only while a window watches.
-    const notCompared = 'svg, [role=img], [aria-label="Doctor"], [aria-label="Why this worker was chosen"]';
+    // Other tests start and stop the running Compose projects.
+    const labels = ['Doctor', 'Why this worker was chosen', 'Running now:'];
+    const notCompared = ['svg', '[role=img]', ...labels.map((label) => `[aria-label="${label}"]`)].join();
     for (const part of copy.querySelectorAll(notCompared)) part.remove();
     const walker = document.createTreeWalker(copy, NodeFilter.SHOW_TEXT);
     const lines: string[] = [];

@@ -132,7 +132,7 @@ function RunningProjects({ projects, isDisabled, onChoose }: RunningProps) {
   const active = projects.filter(({ running }) => running > 0);
   if (active.length === 0) return null;
   return (
-    <div className="row">
+    <div className="row" role="group" aria-label={t('projects.running-now')}>
       <span className="dim">{t('projects.running-now')}</span>
       {active.map(({ name, running, containers }) => {
         const status = t('projects.running', { name, running, containers });
