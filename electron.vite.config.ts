@@ -19,8 +19,11 @@ export default defineConfig({
         // dockerode only needs these for BuildKit sessions, which Orrery never opens; they would double its load time.
         '@grpc/grpc-js': NOTHING,
         '@grpc/proto-loader': NOTHING,
+        protobufjs: NOTHING,
         // Only the generated clients of @kubernetes/client-node need it, which Orrery does not use. It has 0.5 MB.
         undici: `${NOTHING}export const Agent = null, ProxyAgent = null, fetch = null;`,
+        // Only the jar of tough-cookie needs the list of public suffixes, and Orrery does not use the jar. It has 0.3 MB.
+        tldts: `${NOTHING}export const getDomain = null;`,
       },
     },
     build: {
@@ -38,7 +41,12 @@ export default defineConfig({
           'generator-thread': resolve(root, 'src/main/shared/load/generator-thread.ts'),
         },
         // The installed package has a size limit. The names of functions stay, for stack traces.
-        output: { chunkFileNames: 'chunks/[name]-[hash].js', minify: { mangle: { keepNames: true } } },
+        output: {
+          // Only installers update themselves, so the npm package leaves out the updater's chunk by its name.
+          chunkFileNames: ({ facadeModuleId }) =>
+            `chunks/${facadeModuleId?.includes('electron-updater') ? 'updater' : '[name]'}-[hash].js`,
+          minify: { mangle: { keepNames: true } },
+        },
       },
     },
   },

@@ -93,6 +93,7 @@ docker compose version >/dev/null 2>&1 || command -v docker-compose >/dev/null |
 command -v ps >/dev/null || need+=(procps)
 command -v strace >/dev/null || need+=(strace)
 command -v curl >/dev/null || need+=(curl)
+command -v jq >/dev/null || need+=(jq)
 command -v initdb >/dev/null || compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || need+=(postgresql)
 command -v etcd >/dev/null || need+=(etcd-server)
 command -v redis-server >/dev/null || need+=(redis-server)

@@ -30,6 +30,23 @@ test('every link in the guide leads to one of its files', () => {
   expect(broken).toEqual([]);
 });
 
+test('every link to a section leads to a heading', () => {
+  const pages = guideFiles().filter(({ fileName }) => fileName.endsWith('.html'));
+  const headings = new Set(
+    pages.flatMap(({ fileName, source }) =>
+      [...source.toString().matchAll(/<h\d id="([^"]+)"/g)].map(([, id]) => `${fileName}#${id}`),
+    ),
+  );
+  const links = pages.flatMap(({ fileName, source }) =>
+    [...source.toString().matchAll(/<a href="(?!https?:)([^"#]*)#([^"]+)"/g)].map(([, file, id]) => ({
+      from: fileName,
+      to: `${file ? path.posix.join(path.posix.dirname(fileName), file) : fileName}#${id}`,
+    })),
+  );
+  expect(links).not.toEqual([]);
+  expect(links.filter(({ to }) => !headings.has(to))).toEqual([]);
+});
+
 test('the guide is the same when paths use backslashes', () => {
   const expected = guideFiles();
   const nested = expected.filter(({ fileName }) => /^guide\/[^/]+\/[^/]+\.html$/.test(fileName));

@@ -31,10 +31,12 @@ test('a worker computes 4 * (2 + 3), and the copied curl command returns the sam
   expect(JSON.parse(stdout.slice(stdout.indexOf('\r\n\r\n')))).toMatchObject({ result: '20', status: 'done' });
 
   await test.step('an invalid expression shows an error message', async () => {
+    const nextForm = await window.record.form.boundingBox();
     for (const expression of ['banana', '4 * (2 +']) {
       await calculator.send(expression);
       await expect(calculator.answer).toContainText('This is not an expression: ');
       await expect(calculator.result).toBeHidden();
+      expect((await window.record.form.boundingBox())?.x, 'the next form stays in place').toBe(nextForm?.x);
     }
     await calculator.send('1 / 0');
     await expect(calculator.answer).toContainText(/zero/i);

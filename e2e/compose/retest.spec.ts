@@ -2,7 +2,8 @@
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import type { Page } from '@playwright/test';
-import { expect, navigate, test } from '../fixtures.ts';
+import { expect, test } from '../fixtures.ts';
+import { writeOrdersExample } from '../support/orders-example.ts';
 
 const EXAMPLE = path.join(import.meta.dirname, '../../examples/tickets');
 
@@ -14,54 +15,29 @@ async function takeDown(page: Page): Promise<void> {
   await expect(page.getByText('was taken down')).toBeVisible();
 }
 
-test('the double booking is two clicks from the start page @docker @resilience', async ({ own, openWindow }) => {
+test('the double payment is two clicks from the start page @docker @postgres', async ({ own, openWindow }) => {
+  const folder = path.join(own.home, 'orders');
+  writeOrdersExample(folder);
+  const files = ['compose.yaml', path.join(folder, 'compose.override.yaml')];
   // The example may be running under its own name.
-  const env = { COMPOSE_PROJECT_NAME: path.basename(own.home).toLowerCase() };
+  const env = { COMPOSE_PROJECT_NAME: path.basename(own.home).toLowerCase(), COMPOSE_FILE: files.join(path.delimiter) };
   const panel = await own.serve({ args: EMPTY_CLUSTER, env });
   await panel.ready;
   const window = await openWindow(panel);
   await window.stop(null);
   const { page } = window;
-  const finding = page.getByRole('region', { name: 'Repeated write' });
-  await page.getByRole('button', { name: 'Find a double booking' }).click();
-  await page.getByRole('button', { name: 'Run the test' }).click();
-  await expect(finding.getByRole('button', { name: 'Retest' })).toBeEnabled();
-
-  await test.step('what happened comes before the advice, and has its proof', async () => {
-    await expect(finding.getByRole('term')).toContainText(['Seen', 'When', 'Calls', 'Fix']);
-    await expect(page.getByRole('row', { name: /^POST web:8000\/buy.* web: GET \/bookings/ })).toBeVisible();
-    const doubled = finding.getByRole('option', { name: /duplicated$/ });
-    await doubled.first().press('End');
-    await expect(doubled.last()).toHaveAttribute('aria-selected', 'true');
-    const [mark] = ((await doubled.last().textContent()) ?? '').split(',');
-    await expect(finding.getByRole('listitem', { name: `holds ${mark} twice` })).toBeVisible();
-    await finding.getByRole('button', { name: 'POST /bookings: Repeated write' }).click();
-    await expect(finding.getByRole('figure', { name: /POST \/bookings$/ })).toContainText('Repeated write');
-  });
-
-  await test.step('the graph leads to the finding, and Retest asks for what a reload lost', async () => {
-    await page.getByRole('link', { name: 'Topology' }).click();
-    await navigate(page, () => page.reload());
-    await page.getByRole('button', { name: 'web: 1 weak spot' }).click();
-    await finding.getByRole('button', { name: 'Retest' }).click();
-    await expect(page.getByText('Enter the request that counted the writes again')).toBeVisible();
-    await expect(
-      page.getByRole('group', { name: 'Faults' }).getByRole('checkbox', { checked: true }),
-    ).toHaveAccessibleName('Cut');
-  });
-
-  await test.step('a pasted write brings the faults that need one', async () => {
-    const kill = page.getByRole('checkbox', { name: 'Kill' });
-    await expect(kill).toBeHidden();
-    await page.getByRole('textbox', { name: 'Requests to repeat' }).fill('POST web:8000/buy');
-    await expect(kill).toBeVisible();
-  });
+  await page.getByRole('button', { name: 'Find a double payment' }).click();
+  await expect(page.getByRole('button', { name: 'Run the test' })).toBeEnabled();
+  await expect(page.getByRole('table', { name: 'Writes' })).toContainText('POST web:8000/pay');
 
   await takeDown(page);
   expect(await panel.terminate()).toBe(0);
 });
 
-test('a learned write is tested, fixed and retested @docker @resilience', async ({ own, openWindow }) => {
+test('a weak spot under learned requests is found, fixed and retested @docker @resilience', async ({
+  own,
+  openWindow,
+}) => {
   // Compose names a project after its folder, so the folder name must be unique.
   const folder = path.join(own.home, path.basename(own.home).toLowerCase());
   cpSync(EXAMPLE, folder, { recursive: true });
@@ -69,7 +45,7 @@ test('a learned write is tested, fixed and retested @docker @resilience', async 
   await panel.ready;
   const { page } = await openWindow(panel);
   await panel.run('open', folder);
-  const finding = page.getByRole('region', { name: 'Repeated write' });
+  const finding = page.getByRole('region', { name: 'Long or missing timeout' });
 
   await test.step('using the application fills in the map, and lists its write', async () => {
     await page.getByRole('link', { name: 'Resilience' }).click();
@@ -83,22 +59,30 @@ test('a learned write is tested, fixed and retested @docker @resilience', async 
     await expect(page.getByText('The project’s usual ports lead to the original')).toBeVisible();
   });
 
-  await test.step('without a store, the write is counted under traffic', async () => {
+  await test.step('without a store, traffic shows how the services cope, and the data is not tested', async () => {
     await page.getByText('Options', { exact: true }).click();
     await page.getByRole('group', { name: 'Faults' }).getByRole('button', { name: 'All or none' }).click();
-    await page.getByRole('checkbox', { name: 'Cut' }).check();
-    for (const name of ['visitors → web', 'api → seats']) await page.getByRole('checkbox', { name }).uncheck();
+    await page.getByRole('checkbox', { name: 'Hung' }).check();
+    for (const name of ['visitors → web', 'web → api']) await page.getByRole('checkbox', { name }).uncheck();
     await page.getByRole('button', { name: 'Run the test' }).click();
     await expect(finding.getByRole('button', { name: 'Retest' })).toBeEnabled();
-    await expect(finding).toContainText('stored more than once in web: GET /bookings');
+    await expect(page.getByRole('main')).toContainText('Not tested: what POST /buy stored');
   });
 
-  await test.step('Retest applies the fix, and counts again', async () => {
-    const source = path.join(folder, 'seats.mjs');
-    writeFileSync(source, readFileSync(source, 'utf8').replace("'POST')", "'POST' && !bookings.includes(name))"));
+  await test.step('the graph leads to the finding', async () => {
+    await page.getByRole('link', { name: 'Topology' }).click();
+    await page.getByRole('button', { name: 'api: 1 weak spot' }).click();
+    await expect(finding).toBeVisible();
+  });
+
+  await test.step('Retest applies the fix', async () => {
+    const source = path.join(folder, 'api.mjs');
+    // Real time: none is used; this is the text of the fix.
+    const fix = '{ method, signal: AbortSignal.timeout(1000) });';
+    writeFileSync(source, readFileSync(source, 'utf8').replace('{ method });', fix));
     await finding.getByRole('button', { name: 'Retest' }).click();
-    await expect(page.getByRole('main')).toContainText(/Fixed: (\d+) of \1 acknowledged writes stored exactly once/);
-    await expect(page.getByText('Restarted seats: seats.mjs changed.')).toBeVisible();
+    await expect(page.getByRole('main')).toContainText(/Fixed: api .*times out after/);
+    await expect(page.getByText('Restarted api: api.mjs changed.')).toBeVisible();
     await expect(finding).toBeHidden();
   });
 

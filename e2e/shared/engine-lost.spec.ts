@@ -19,7 +19,8 @@ test('the window reports a Docker outage, keeps the graph, and recovers afterwar
     const { topology, inspector, calculator, timeline } = window;
     const alert = window.page.getByRole('alert').filter({ hasText: 'The runtime is not responding.' });
     await window.expectRunning(4);
-    const names = await topology.names();
+    const names = ['headnode', 'master', 'worker-1', 'worker-2'];
+    await expect.poll(() => topology.names()).toEqual(names);
 
     await socket.cut();
     await expect(alert).toBeVisible();

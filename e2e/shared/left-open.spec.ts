@@ -1,8 +1,10 @@
 /** A page that stays open while the cluster changes shows what a fresh load of it shows. */
+import path from 'node:path';
 import type { Page } from '@playwright/test';
 import { LONG_TEST_TIMEOUT_MS } from '#scripts/test/timeouts.ts';
 import { expect, navigate, test } from '../fixtures.ts';
 import { PAGE_NAMES, type OrreryWindow, type PageName } from '../pages/orrery-window.ts';
+import { containersOf, docker } from '../support/docker.ts';
 import { furnish, KEYS } from '../support/furnish.ts';
 
 /** What a user opens on a page, beyond what it shows at first. */
@@ -30,9 +32,7 @@ function linesOf(page: Page): Promise<string[]> {
   return page.getByRole('main').evaluate((main: HTMLElement) => {
     const copy = main.cloneNode(true) as HTMLElement;
     // The doctor shows when it last checked. Routing decisions are sampled only while a window watches.
-    // Other tests start and stop the running Compose projects.
-    const labels = ['Doctor', 'Why this worker was chosen', 'Running now:'];
-    const notCompared = ['svg', '[role=img]', ...labels.map((label) => `[aria-label="${label}"]`)].join();
+    const notCompared = 'svg, [role=img], [aria-label="Doctor"], [aria-label="Why this worker was chosen"]';
     for (const part of copy.querySelectorAll(notCompared)) part.remove();
     const walker = document.createTreeWalker(copy, NodeFilter.SHOW_TEXT);
     const lines: string[] = [];
@@ -108,4 +108,24 @@ test('every page follows a kill, a respawn, a restart of the master and a resume
   });
   await fresh.stop(null);
   expect(await panel.terminate()).toBe(0);
+});
+
+test('the running Compose projects are listed as they start and stop @docker', async ({ own, window, shared }) => {
+  const project = path.basename(own.home).toLowerCase();
+  const [node] = await containersOf(shared.report.cluster);
+  const image = await docker('inspect', '--format', '{{.Image}}', node?.id ?? '');
+  const labels = [`project=${project}`, 'service=web', 'oneoff=False'].map(
+    (label) => `--label=com.docker.compose.${label}`,
+  );
+  await window.open('Resilience');
+  await expect(window.page.getByLabel('Folder or Compose file').first()).toBeVisible();
+  const listed = window.page.getByRole('group', { name: 'Running now:' }).getByText(project);
+  const program = ['--entrypoint=/usr/local/bin/node', image, '-e', 'setInterval(() => {}, 1e6)'];
+  const container = await docker('run', '--detach', '--network=none', ...labels, ...program);
+  try {
+    await expect(listed).toBeVisible();
+  } finally {
+    await docker('rm', '--force', '--volumes', container);
+  }
+  await expect(listed).toBeHidden();
 });

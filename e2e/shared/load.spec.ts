@@ -17,7 +17,7 @@ test('a load test keeps running on other pages, is saved, and deletes its record
   await form.getByRole('textbox', { name: /Warm-up/ }).fill('0s');
   await form.getByRole('textbox', { name: 'Name' }).fill('writes');
   await form.getByRole('button', { name: 'Start' }).click();
-  await expect(page.getByRole('heading', { name: 'writes' })).toBeVisible();
+  await expect(page.getByRole('heading', { name: 'writes' })).toBeInViewport();
   await expect(page.getByRole('progressbar', { name: 'Test progress' })).toBeVisible();
   await window.open('Topology');
   await window.open('Load');

@@ -36,7 +36,7 @@ test('the window matches Docker, and a panel restarted after a crash adopts the 
   const report = await panel.readyOnDocker();
   const before = await containersOf(report.cluster);
   expect(before.map(({ node }) => node)).toEqual(['datanode-1', 'headnode', 'master', 'worker-1']);
-  expect(await window.topology.names()).toEqual(before.map(({ node }) => node));
+  await expect.poll(() => window.topology.names()).toEqual(before.map(({ node }) => node));
   await test.step('every node is ready, and its log matches Docker’s', async () => {
     for (const { node, running } of before) {
       expect(running, node).toBe(true);

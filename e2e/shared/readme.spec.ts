@@ -1,8 +1,7 @@
 /** The README's "things to try", and the example of a guide. The commands are read from there and run as written. */
-import { exec, type ChildProcess } from 'node:child_process';
+import { exec } from 'node:child_process';
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
 import { STAGE_TIMEOUT_MS } from '../../scripts/test/timeouts.ts';
 import { expect, test } from '../fixtures.ts';
@@ -79,24 +78,10 @@ async function loadAndKill(window: OrreryWindow): Promise<void> {
   ).toBeVisible();
 }
 
-/** Uses the application at the address that the command prints, and presses Enter. */
-async function buyTicket({ stderr, stdin }: ChildProcess): Promise<void> {
-  for await (const line of stderr ? createInterface(stderr) : []) {
-    const address = /^learning requests at (\S+):/.exec(line)?.[1];
-    if (address === undefined) continue;
-    const response = await fetch(new URL('/buy', address), {
-      method: 'POST',
-      body: new URLSearchParams({ name: 'Ada' }),
-    });
-    expect(await response.text()).toContain('Ada');
-    stdin?.write('\n');
-  }
-}
-
 test("the guide's weak spot is found, fixed and retested as printed @docker @resilience @slow", async ({ own }) => {
   test.setTimeout(STAGE_TIMEOUT_MS);
   const guide = readFileSync(path.join(ROOT, 'docs/resilience-direct.md'), 'utf8');
-  const example = /^## Writes without a database\r?\n([^]*?)^## /m.exec(guide)?.[1] ?? '';
+  const example = /^## An example\r?\n([^]*?)^## /m.exec(guide)?.[1] ?? '';
   const sessions = [...example.matchAll(/^```console\r?\n\$ (.+)([^]*?)^```/gm)];
   const [, before = '', after = ''] = /^```diff\r?\n-(.+)\r?\n\+(.+)/m.exec(example) ?? [];
   expect(sessions).toHaveLength(2);
@@ -104,21 +89,23 @@ test("the guide's weak spot is found, fixed and retested as printed @docker @res
   const project = path.basename(own.home).toLowerCase();
   const folder = path.join(own.home, project);
   cpSync(path.join(ROOT, 'examples/tickets'), folder, { recursive: true });
-  const run = async ([, command = '', output = '']: readonly string[] = []): Promise<void> => {
+  const run = async ([, command = '', output = '']: readonly string[] = [], exitCode = 0): Promise<void> => {
     const options = { cwd: ROOT, env: { ...process.env, ORRERY_HOME: own.home } };
-    const running = promisify(exec)(command.replace('examples/tickets', `"${folder}"`), options);
-    const [{ stdout }] = await Promise.all([running, buyTicket(running.child)]);
-    // How many writes are sent varies. The guide writes … for lines that it leaves out.
-    const comparable = (text: string): string =>
-      text
-        .replaceAll(/\b[1-9]\d* of \d+/g, 'N')
-        .replaceAll(/\s+/g, ' ')
-        .replaceAll(' were ', ' was ');
+    const { stdout, stderr, code } = await promisify(exec)(
+      command.replace('examples/tickets', `"${folder}"`),
+      options,
+    ).then(
+      (ended) => ({ ...ended, code: 0 }),
+      (failed: unknown) => failed as { stdout: string; stderr: string; code: number },
+    );
+    expect(code, stderr).toBe(exitCode);
+    // Times vary. The guide writes … for lines that it leaves out.
+    const comparable = (text: string): string => text.replaceAll(/[\d.]+ m?s\b/g, 'T').replaceAll(/\s+/g, ' ');
     for (const passage of output.split('…')) expect(comparable(stdout)).toContain(comparable(passage).trim());
   };
   try {
-    await run(sessions[0]);
-    const file = path.join(folder, 'seats.mjs');
+    await run(sessions[0], 1);
+    const file = path.join(folder, 'api.mjs');
     const source = readFileSync(file, 'utf8');
     expect(source).toContain(before);
     writeFileSync(file, source.replace(before, after));

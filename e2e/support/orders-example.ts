@@ -13,13 +13,13 @@ fi
 exec "$bin/postgres" -F -h '*' -k /tmp
 `;
 
-const DATABASE = {
+const databaseIn = (folder: string) => ({
   image: '${ORRERY_IMAGE}',
   entrypoint: ['/bin/sh', '/start.sh'],
   user: '65534',
   stop_signal: 'SIGINT',
   volumes: [
-    './start.sh:/start.sh:ro',
+    `${folder}/start.sh:/start.sh:ro`,
     ...['/usr/bin', '/usr/lib', '/usr/share', '/etc/passwd'].map((shared) => `${shared}:${shared}:ro`),
   ],
   healthcheck: {
@@ -28,11 +28,11 @@ const DATABASE = {
     start_interval: '1s',
     start_period: '4m',
   },
-};
+});
 
 /** Copies `examples/orders` to `folder`, with the machine's PostgreSQL in place of its image, which tests cannot pull. */
 export function writeOrdersExample(folder: string): void {
   cpSync(path.join(import.meta.dirname, '../../examples/orders'), folder, { recursive: true });
   writeFileSync(path.join(folder, 'start.sh'), START);
-  writeFileSync(path.join(folder, 'compose.override.yaml'), JSON.stringify({ services: { db: DATABASE } }));
+  writeFileSync(path.join(folder, 'compose.override.yaml'), JSON.stringify({ services: { db: databaseIn(folder) } }));
 }

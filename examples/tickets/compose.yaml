@@ -1,5 +1,5 @@
-# A ticket office with three weak spots, each fixed in one line. This finds them:
-#   orrery resilience examples/tickets --request "POST web:8000/buy?name={value}" --read "GET web:8000/bookings?name={value}"
+# A ticket office whose api lacks a timeout, which one line fixes. This finds it:
+#   orrery resilience examples/tickets --faults hung
 # visitors → web → api → seats
 x-service: &service # Orrery names the image that it has built already, so nothing is downloaded.
   image: ${ORRERY_IMAGE:-node:24-slim}

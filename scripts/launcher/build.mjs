@@ -33,7 +33,7 @@ const isInput = (file) =>
   !/\.(test|testing|cases)\.tsx?$/.test(file) && !unpackedFolders.some((folder) => file.startsWith(folder));
 /** Development dependencies that a package installed from git can skip when it builds itself. */
 const TEST_TOOLS =
-  /^(@electron\/asar|@playwright\/test|@types\/.*|actionlint|axe-core|electron-builder|fast-check|knip|kubernetes-models|oxfmt|oxlint.*|typescript|vitest)$/;
+  /^(@electron\/asar|@playwright\/test|@types\/.*|actionlint|axe-core|electron-builder|fast-check|knip|koffi|kubernetes-models|oxfmt|oxlint.*|typescript|vitest)$/;
 
 function* filesOf(name, isFolder = statSync(path.join(root, name)).isDirectory()) {
   if (!isFolder) yield name;

@@ -24,7 +24,7 @@ beforeEach(() => {
   root = mkdtempSync(path.join(os.tmpdir(), 'orrery-licences-'));
   write('package.json', '{"dependencies":{"native":"1.0.0"}}');
   write('LICENSE', 'MIT\n');
-  for (const name of ['electron', '@iconify-json/tabler', 'native', '@ui/kit', 'zod', 'linter']) install(name);
+  for (const name of ['electron', 'koffi', '@iconify-json/tabler', 'native', '@ui/kit', 'zod', 'linter']) install(name);
   install('@ui/kit/node_modules/zod', '0.9.0');
 });
 afterEach(() => rmSync(root, { recursive: true }));
@@ -41,6 +41,7 @@ test('the list has every bundled version once, the native packages, and no devel
     '%40iconify-json/tabler@1.0.0',
     '%40ui/kit@1.0.0',
     'electron@1.0.0',
+    'koffi@1.0.0',
     'native@1.0.0',
     'zod@0.9.0',
     'zod@1.0.0',

@@ -21,8 +21,8 @@ const PERMISSIVE = new Set(
     ' ',
   ),
 );
-/** Shipped, but not as modules of a bundle: the runtime, and the icons, which src/icons-plugin.ts inlines. */
-const UNBUNDLED = ['electron', '@iconify-json/tabler'];
+/** Shipped, but not as modules of a bundle: the runtime, the tap's binary, and the icons, which src/icons-plugin.ts inlines. */
+const UNBUNDLED = ['electron', 'koffi', '@iconify-json/tabler'];
 const RULE = '='.repeat(80);
 const ICONS_NOTICE = `The window's icons are from Tabler Icons, copyright (c) 2020-2026 Paweł Kuna, under the MIT licence, whose text is
 at the beginning of this file.`;

@@ -20,8 +20,7 @@ const LAYERS: Record<string, string[]> = {
     'recording',
     'facts',
     'logs',
-    'audit',
-    'races',
+    'legacy',
     'experiments',
     'advice',
     'claims',
@@ -33,6 +32,9 @@ const LAYERS: Record<string, string[]> = {
     'runner',
     '[^/]+',
   ],
+  // The cases lie below the judge, so no generator can depend on a verdict.
+  'src/core/compose/resilience/experiments': ['model', 'noise', 'cases', 'judge', 'waiting', 'report', '[^/]+'],
+  'src/main/compose/sandbox': ['copy', 'stores', 'journey', 'lab', 'cases', 'noise', '[^/]+'],
 };
 
 export function importsUpwards(importer: string, specifier: string): boolean {

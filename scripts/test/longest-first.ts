@@ -7,7 +7,7 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
 /** By project, the first part of each file's name. The summary of a full run lists the slowest files of each stage. */
 const LONGEST: Record<string, string[]> = {
-  unit: ['runner', 'conditions', 'audit', 'properties', 'recovery', 'compute-scenario', 'elastic', 'recordings'],
+  unit: ['runner', 'conditions', 'properties', 'recovery', 'compute-scenario', 'elastic', 'recordings'],
   process: [
     'fresh-clone',
     'install',
@@ -47,7 +47,6 @@ const LONGEST: Record<string, string[]> = {
     'library',
     'harbour',
     'real-apps-celery',
-    'checkout-jobs',
     'ferry',
     'ways-to-run',
     'desktop',

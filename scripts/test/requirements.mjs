@@ -57,6 +57,7 @@ export const REQUIREMENTS = {
     remedy: 'allow user namespaces, which only Linux has',
   },
   curl: { present: () => answers('curl', '--version'), remedy: 'install curl' },
+  jq: { present: () => answers('jq', '--version'), remedy: 'install jq' },
   postgres: {
     present: () => answers('sh', '-c', 'command -v initdb || ls /usr/lib/postgresql/*/bin/initdb'),
     remedy: 'install PostgreSQL (postgresql)',

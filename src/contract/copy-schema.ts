@@ -9,6 +9,15 @@ const copyRequest = z.strictObject({
   project: openProjectInput,
   /** A running project is copied as it runs. With this, the copy runs the current files instead. */
   update: z.boolean().optional(),
+  /** Commands of the host that run in the copy. The first listens on `port`. By default they get the project's folder and Orrery's variables. */
+  app: z
+    .strictObject({
+      commands: z.array(z.string().trim().min(1).max(8_000)).min(1).max(20),
+      port: z.int().min(1).max(65_535),
+      folder: z.string().exactOptional(),
+      env: z.record(z.string(), z.string()).exactOptional(),
+    })
+    .optional(),
   allowsOutside: z.boolean().optional(),
   /** The user's consent to the plan's `losses`. */
   acceptsLoss: z.boolean().optional(),

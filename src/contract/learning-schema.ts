@@ -25,6 +25,8 @@ export type LearningState = {
   addresses: string[];
   requests: LearnedRequest[];
   notes: ResilienceMessage[];
+  /** Whether the capture has ended because its client was gone, as after a reload. */
+  wasAbandoned: boolean;
   /** Set while a run waits for `learning.renew`. */
   needsLogin: boolean;
   /** Counts those waits, because a stream may skip the state between two. */
@@ -56,7 +58,7 @@ export const learningMethods = {
       label,
       isChosen: z.boolean(),
       steps: z.array(label).max(500).optional(),
-      ...resilienceStart.pick({ storeLogin: true, rate: true }).shape,
+      ...resilienceStart.pick({ rate: true }).shape,
       outside: outsidePolicy.optional(),
     }),
   ),

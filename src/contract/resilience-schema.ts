@@ -6,7 +6,7 @@ import { requestInputs } from '#core/compose/workload/request-schema.ts';
 import type { ResilienceMessage } from '#core/compose/resilience/message.ts';
 import type { ResilienceProgress } from '#core/compose/resilience/runner/progress.ts';
 import { FAULT_NAMES } from '#core/compose/resilience/recording/events.ts';
-import { WRITE_FAULTS } from '#core/compose/resilience/recording/experiment-events.ts';
+import { shard, WRITE_FAULTS } from '#core/compose/resilience/recording/experiment-events.ts';
 import type { ResilienceReport } from '#core/compose/resilience/result/report.ts';
 import type { ProjectChanges } from '#core/shared/services/project-changes.ts';
 import { call, nothing, stream } from './methods.ts';
@@ -20,6 +20,10 @@ export const resilienceStart = z.strictObject({
     .strictObject({
       faults: z.array(z.enum(WRITE_FAULTS)),
       writes: z.array(z.string().max(8_000)).max(500),
+      /** How the smoke test has ended, if it has failed. */
+      commandFailure: z.string().max(500).optional(),
+      /** Tests only this part of the writes. */
+      shard: shard.optional(),
       /** A baseline's requests, which are the first choice among the learned reads. */
       preferred: z.array(z.string()).max(500).optional(),
     })
@@ -30,15 +34,15 @@ export const resilienceStart = z.strictObject({
   requests: requestInputs,
   /** Also repeats the learned requests that are chosen. */
   usesLearned: z.boolean().optional(),
-  /** Requests through which the audit counts writes, such as `GET web:8000/orders?q={value}`. */
+  /** Requests that show data outside the stores. The report says that this data is not tested. */
   reads: requestInputs.optional(),
-  /** Destinations that the audit leaves out, such as `db: events`. */
+  /** Tables and keys that are not compared, such as `db: events`. */
   ignoredDestinations: z.array(z.string().min(1).max(500)).max(100).optional(),
   /** Texts that the responses of successful writes contain. */
   expected: z.array(z.string().max(2_000)).max(20).optional(),
   /** The rate of all requests together, such as `30/min`. */
   rate: z.string().max(100).optional(),
-  /** How long after a recovery a write may still arrive. */
+  /** How long a write's job may take. */
   arrivalMs: z.number().min(1_000).max(3_600_000).optional(),
   /** For stores whose credentials the project's containers do not show. */
   storeLogin: z.strictObject({ user: z.string().optional(), password: z.string().optional() }).optional(),
@@ -101,6 +105,8 @@ export const resilienceMethods = {
   'resilience.stop': call<null>()(nothing),
   /** Streams the state of the current or most recent resilience run, with its report; null if none has run yet. */
   'resilience.follow': stream<ResilienceState | null>()(nothing),
+  /** Makes the open project's saved runs the state, if that is another project's. */
+  'resilience.recall': call<null>()(nothing),
   /** The saved runs of all projects, the newest first. */
   'resilience.list': call<SavedRun[]>()(nothing),
   /** The report of one run by itself; null if it is not saved. */

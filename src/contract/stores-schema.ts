@@ -1,8 +1,7 @@
 /** The RPC methods that access a Compose project's data stores. */
 import { z } from 'zod';
 import type { CommandResult } from '#protocol/store-client.ts';
-import type { Reading } from '#core/compose/resilience/recording/reading.ts';
-import { call, nothing, stream } from './methods.ts';
+import { call, nothing } from './methods.ts';
 
 const command = z.discriminatedUnion('system', [
   z.strictObject({ system: z.literal('redis'), words: z.array(z.string()).min(1) }),
@@ -31,36 +30,9 @@ const storeExecution = z.strictObject({
   timeoutMs: z.number().positive(),
 });
 
-/** `user` and `password` are tried before the credentials found in the containers. They are neither logged nor stored. */
-const storeReaderStart = z.strictObject({ user: optionalText, password: optionalText });
-
-const place = z.object({
-  store: z.string(),
-  name: z.string(),
-  kind: z.enum(['table', 'collection', 'keys', 'request']),
-});
-
-const storeRead = z.strictObject({
-  reader: z.int(),
-  // Readers put the prefix into search patterns, so it must have no special characters.
-  prefix: z.string().regex(/^[a-z0-9]{1,40}$/),
-  scope: z.union([
-    z.literal('all'),
-    z.object({
-      isInterim: z.boolean().optional(),
-      marks: z.array(place),
-      numbers: z.array(place.extend({ field: z.string().nullable() })),
-    }),
-  ]),
-});
-
 export const storeMethods = {
   /** Returns the reason why the open project's replicated stores cannot fail over right now, or null if they can. */
   'stores.health': call<{ problem: string | null }>()(nothing),
   /** Runs one command on a port of a container, from inside the project's network. */
   'stores.execute': call<CommandResult>()(storeExecution),
-  /** Keeps a reader of the open project's stores for as long as this stream is open. The only item is its id. */
-  'stores.reader': stream<number>()(storeReaderStart),
-  /** Counts marks and numbers in the stores, and changes nothing. A store's problem is part of the result. */
-  'stores.read': call<Reading>()(storeRead),
 };

@@ -1,6 +1,6 @@
 /**
  * Invariants that must hold at all times, whatever fails. The simulator checks most of them after every step; the rest
- * are checked on real containers. scripts/generate/docs.ts copies this table into docs/algorithms.md.
+ * are checked on real containers. scripts/generate/docs.ts lists their names in docs/algorithms.md.
  */
 export const INVARIANTS = {
   Membership: {

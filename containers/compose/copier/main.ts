@@ -39,6 +39,13 @@ async function run(job: CopierJob): Promise<CopierResults[keyof CopierResults]> 
     }));
     return { sources, freeBytes: bavail * bsize };
   }
+  if (job.kind === 'root') {
+    for (const { to, stats } of trees) {
+      fs.chownSync(to, stats.uid, stats.gid);
+      fs.chmodSync(to, stats.mode);
+    }
+    return {};
+  }
   const startedMs = Date.now();
   const changed = trees.map(({ from, to }, index) => {
     const options = { isShared: job.shared.includes(index), links: new Map<string, Buffer>() };

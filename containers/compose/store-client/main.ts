@@ -16,7 +16,7 @@ import { leaderOf } from './addresses.ts';
 import { NotSent } from './connections.ts';
 import { requestText } from './http.ts';
 import { identify } from './identify.ts';
-import { probeServer, readerOf, readServer } from './readers/read-server.ts';
+import { probeServer, readerOf } from './readers/read-server.ts';
 import { statusOf, watchRoles } from './role-watch.ts';
 import { startWriteLoop, storedValue } from './write-loop.ts';
 
@@ -25,17 +25,11 @@ const send = (message: StoreMessage): void => void process.stdout.write(`${JSON.
 /** The function that stops each role watch, by watch id. */
 const watches = new Map<number, () => void>();
 let stopWrites: (() => Promise<void>) | null = null;
-let isAuditing = false;
 
 const calls: { [Call in StoreCall]: (input: StoreInput<Call>) => Promise<StoreResult<Call> | void> } = {
   identify: async (input) => identify(await adapterOf(input.system), input),
   probe: async (input) => probeServer(await readerOf(input.system), input),
-  async read(input) {
-    isAuditing = true;
-    return readServer(await readerOf(input.system), input);
-  },
   async track(input) {
-    if (isAuditing) throw new Error('a client that reads for the audit never tracks a store');
     return (await import('./trackers/track-server.ts')).trackServer(input);
   },
   now: async () => Date.now(),

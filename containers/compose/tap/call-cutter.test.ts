@@ -129,8 +129,8 @@ test('in turn, a write is cut after it is served, then passes for its retry, and
 });
 
 /** The positions that may be cut on a new connection. Even segments are the caller's, and odd ones the callee's. */
-function positionsIn(segments: readonly string[]) {
-  const tracker = new CallTrackers().of(packetOf({ ...ENDS, flags: SYN }), 1, true, 0);
+function positionsIn(segments: readonly string[], trackers = new CallTrackers()) {
+  const tracker = trackers.of(packetOf({ ...ENDS, flags: SYN }), 1, true, 0);
   const sequences = [1, 1];
   return segments.flatMap((text, index) => {
     const sequence = sequences[index % 2] ?? 0;
@@ -193,6 +193,11 @@ test("MySQL's login is cut only once the server has accepted it, and never under
   expect(positionsIn(encrypted)).toEqual([]);
   expect(positionsIn([...encrypted, data])).toMatchObject([{ role: 'write' }]);
   expect(positionsIn([hello])).toMatchObject([{ role: 'login' }]);
+  // A gate must see the statement that follows the shortest login.
+  const ofGate = (segments: string[]) => positionsIn(segments, new CallTrackers({ mysqlLoginCalls: 1 }));
+  const upgraded = ['', greeting, login, '', hello, hello, data, data, data, data, data, data];
+  expect([positionsIn(upgraded).length, ofGate(upgraded).length]).toEqual([0, 2]);
+  expect([ofGate(plain), ofGate(encrypted)]).toMatchObject([[], [{ role: 'write' }, { role: 'write' }]]);
 });
 
 test("a consumer's acknowledgement is a position, unlike its heartbeat", () => {

@@ -1,5 +1,5 @@
 /** Follows the calls that a container receives, and holds each write until its verdict (protocol/call-gate.ts). Pure. */
-import type { GatedCall, GateEvent, GateVerdict } from '../../shared/protocol/call-gate.ts';
+import { EVERY_READ, type GatedCall, type GateEvent, type GateVerdict } from '../../shared/protocol/call-gate.ts';
 import { AGAIN, roleOf, type Position } from './call-positions.ts';
 import { CallTrackers, type CallTracker } from './call-tracker.ts';
 import { textAt } from './decoders/decoder.ts';
@@ -81,7 +81,7 @@ export class CallGate {
   heldRead: string | null = null;
   readonly #ports: GatePorts;
   readonly #salt: string;
-  readonly #trackers = new CallTrackers();
+  readonly #trackers: CallTrackers;
   readonly #connections = new WeakMap<CallTracker, Connection>();
   /** By the id of the held call. */
   readonly #undecided = new Map<number, Connection>();
@@ -91,8 +91,13 @@ export class CallGate {
   readonly #digestOf = memoize(CACHED_NAMES_MAX, (name) => hashOf(this.#salt, [name]));
   #lastId = 0;
 
-  constructor(ports: GatePorts, salt: string) {
+  constructor(ports: GatePorts, salt: string, writingFunctions: readonly string[] = []) {
     [this.#ports, this.#salt] = [ports, salt];
+    this.#trackers = new CallTrackers({
+      writingFunctions: new Set(writingFunctions.map((name) => name.toLowerCase())),
+      // A cached password needs one round trip, so the next call may be a write. The gate cuts too few logins to get a host blocked.
+      mysqlLoginCalls: 1,
+    });
   }
 
   /** Takes a packet of a connection that the container has accepted, and settles it now or after a verdict. */
@@ -107,6 +112,7 @@ export class CallGate {
     const hasContent = packet.payloadBytes > 0 || closes;
     if (!isOutgoing && connection.prefixEnd === (packet.sequence + packet.payloadBytes) >>> 0 && !closes)
       return this.#ports.settle(queued, 'pass');
+    if (!isOutgoing && closes && connection.held.length > 0) this.#reportAbandoned(connection);
     // This includes retransmissions, which would otherwise overtake the held packet.
     if (!isOutgoing && hasContent && connection.held.length > 0) return void connection.held.push(queued);
     if (isOutgoing && hasContent && connection.heldResponse) return void connection.heldResponse.push(queued);
@@ -143,6 +149,11 @@ export class CallGate {
   close(): void {
     for (const id of this.#undecided.keys()) this.decide(id, 'pass');
     for (const id of this.#delivered.keys()) this.#releaseResponse(id);
+  }
+
+  #reportAbandoned(connection: Connection): void {
+    for (const [id, holder] of this.#undecided)
+      if (holder === connection) this.#ports.emit({ type: 'abandoned', atMs: this.#ports.nowMs(), id }, false);
   }
 
   #releaseResponse(id: number): void {
@@ -255,6 +266,7 @@ export class CallGate {
     const session = sessionOf(protocol, text);
     const joins = content ? joinedTablesOf(protocol, content, text) : [];
     const name = this.#digestOf(position.role + position.name.replace(AGAIN, ''));
+    const isHeld = this.heldRead === EVERY_READ ? role === 'read' || role === 'begin' : name === this.heldRead;
     return {
       id: (this.#lastId += 1),
       peer: packet.addressText(packet.peer),
@@ -264,9 +276,9 @@ export class CallGate {
       name,
       command: commands[index] ?? null,
       role,
-      response: isAwaiting ? (position.isBlocking ? 'blocking' : 'prompt') : 'none',
+      response: isAwaiting && !position.isOneWay ? (position.isBlocking ? 'blocking' : 'prompt') : 'none',
       ...(write && { write }),
-      ...(name === this.heldRead && { isHeld: true }),
+      ...(isHeld && { isHeld }),
       ...(mayRead && { readsToo: true }),
       ...(protocol === 'mysql' && role === 'write' && decoded?.queries?.some(setsInsertId) && { setsInsertId: true }),
       ...(content && leavesTransactionOpen(protocol, content, text) && { isInTransaction: true }),

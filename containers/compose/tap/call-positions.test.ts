@@ -15,3 +15,14 @@ test.each([
 ])('%s and %s are one position: %s', (one, other, isSame) => {
   expect(nameOf(one) === nameOf(other)).toBe(isSame);
 });
+
+test.each([
+  ['SELECT Move(id, ?) FROM accounts', 'write'],
+  ['SELECT count(*), remove(id) FROM accounts', 'read'],
+  ['SELECT move FROM accounts', 'read'],
+])('beside a function `move` that writes, %s is a %s', (main, role) => {
+  const query = { main, sql: main, redacted: main, statement: main, name: 'SELECT accounts' };
+  const decoded = { commands: [query.name], queries: [query] };
+  const packet = { bytes: new Uint8Array(), payloadStart: 0, payloadEnd: 0 };
+  expect(new CallPositions(new Set(['move'])).next('postgres', packet as never, decoded as never, 0).role).toBe(role);
+});

@@ -20,6 +20,8 @@ export type Position = {
   role: Role;
   /** The call may wait for a long time, like a read from an empty queue. */
   isBlocking?: boolean;
+  /** No response follows. */
+  isOneWay?: boolean;
   /** Whether a position that needs only one side is cut after it is served. */
   isCutAfter?: boolean;
 };
@@ -33,6 +35,7 @@ const SQL_SETTING = /^SELECT\s+(?:set_config|current_setting)\(/i;
 const SQL_READ = /^[\s(]*(?:SELECT|WITH)\b(?:[^(]*$|.*\bFROM\s+[^\s(]+(?:\s(?!\()|\)|$))/is;
 /** An ORM's select list may be truncated before its FROM. One that begins with a function call may write. */
 const LONG_SELECT_LIST = /^[\s(]*SELECT\s+(?![\w."]+\s*\()\S.{3000}/is;
+const FUNCTION_CALL = /\b(\w+)["`]?\s*\(/g;
 const BEGIN = /^(?:BEGIN|START|MULTI)\b/;
 const COMMIT = /^(?:COMMIT|END|EXEC|commit|commitTransaction)\b/;
 const ROLLBACK = /^(?:ROLLBACK|DISCARD)\b/;
@@ -66,7 +69,7 @@ export function isSetup(protocol: TapProtocol, decoded: DecodedRequests, index: 
 /** A consumer's acknowledgement is no request, but it is the last position of a job: without it, the job runs again. */
 export function acknowledgementIn(protocol: TapProtocol, { bytes, payloadStart, payloadEnd }: Packet): Position | null {
   const isAck = ACKNOWLEDGEMENTS[protocol]?.(bytes.subarray(payloadStart, payloadEnd));
-  return isAck === true ? { name: 'ack', role: 'write' } : null;
+  return isAck === true ? { name: 'ack', role: 'write', isOneWay: true } : null;
 }
 
 /**
@@ -89,6 +92,12 @@ export class CallPositions {
   /** The open transaction's latest write. Empty if it has none; null if no BEGIN was seen. */
   #written: string | null = null;
   #previous = { name: '', atMs: -Infinity };
+  readonly #writingFunctions: ReadonlySet<string>;
+
+  /** @param writingFunctions in lower case */
+  constructor(writingFunctions: ReadonlySet<string> = new Set()) {
+    this.#writingFunctions = writingFunctions;
+  }
 
   /** A segment with several commands is one position. `decoded` is null in an unknown protocol. */
   next(protocol: TapProtocol, packet: Packet, decoded: DecodedRequests | null, nowMs: number): Position {
@@ -104,10 +113,18 @@ export class CallPositions {
     return { name: isRepeat ? name + AGAIN : name, role, isBlocking, isCutAfter: role === 'read' };
   }
 
+  #callsWritingFunction({ main }: Query): boolean {
+    const functions = this.#writingFunctions;
+    return (
+      functions.size > 0 && [...main.matchAll(FUNCTION_CALL)].some(([, name = '']) => functions.has(name.toLowerCase()))
+    );
+  }
+
   #callAt(protocol: TapProtocol, decoded: DecodedRequests, index: number): Pick<Position, 'name' | 'role'> {
     const command = decoded.commands?.[index] ?? '';
-    const role = roleOf(protocol, decoded, index);
     const query = decoded.queries?.[index];
+    const spelled = roleOf(protocol, decoded, index);
+    const role = spelled === 'read' && query && this.#callsWritingFunction(query) ? 'write' : spelled;
     // A statement is shortened, so it may end at any of its columns.
     const name = query?.statement
       ? wordsOf(role === 'write' && !query.isTruncated ? query.redacted : query.statement)

@@ -20,8 +20,19 @@ const ENCRYPTED_LOGIN_CALLS = 3;
 /** `isSetup`: it only prepares the connection or a transaction. `position` is null if it must not be cut in turn. */
 export type Call = { isSetup: boolean; position: Position | null };
 
+type TrackerOptions = {
+  writingFunctions?: ReadonlySet<string>;
+  /** How many encrypted calls to MySQL are taken for its login. */
+  mysqlLoginCalls?: number;
+};
+
 export class CallTrackers {
   readonly #connections = new Map<number, CallTracker>();
+  readonly #options: TrackerOptions;
+
+  constructor(options: TrackerOptions = {}) {
+    this.#options = options;
+  }
 
   /** @param key identifies the packet's connection */
   of(packet: Packet, key: number, isOfCaller: boolean, nowMs: number): CallTracker {
@@ -33,7 +44,7 @@ export class CallTrackers {
     const port = direction === 'out' ? packet.peerPort : packet.localPort;
     const peer = packet.addressText(packet.peer);
     const flow = new FlowCounts({ direction, transport: 'tcp', peer, port, group: null });
-    const tracker = new CallTracker(flow, isOpening ? nowMs : -Infinity);
+    const tracker = new CallTracker(flow, isOpening ? nowMs : -Infinity, this.#options);
     this.#connections.set(key, tracker);
     return tracker;
   }
@@ -53,7 +64,8 @@ export class CallTracker {
   #breakAt: number | null = null;
   readonly #flow: FlowCounts;
   readonly #detector: ProtocolDetector;
-  readonly #positions = new CallPositions();
+  readonly #positions: CallPositions;
+  readonly #mysqlLoginCalls: number;
   readonly #callerSequence = new TcpSequence();
   readonly #calleeSequence = new TcpSequence();
   /** What the next in-order response answers. */
@@ -65,8 +77,12 @@ export class CallTracker {
   #responses = 0;
   #hasRequest = false;
 
-  constructor(flow: FlowCounts, openedAtMs: number) {
-    this.#flow = flow;
+  constructor(
+    flow: FlowCounts,
+    openedAtMs: number,
+    { writingFunctions, mysqlLoginCalls = ENCRYPTED_LOGIN_CALLS }: TrackerOptions,
+  ) {
+    [this.#flow, this.#positions, this.#mysqlLoginCalls] = [flow, new CallPositions(writingFunctions), mysqlLoginCalls];
     this.#detector = new ProtocolDetector(flow);
     this.openedAtMs = openedAtMs;
   }
@@ -86,8 +102,9 @@ export class CallTracker {
     const isFirst = this.#firstSender === null && this.openedAtMs > -Infinity;
     this.#firstSender ??= 'caller';
     const hadDecoder = this.#detector.decoder !== null;
+    const loginCalls = this.protocol === 'mysql' ? this.#mysqlLoginCalls : ENCRYPTED_LOGIN_CALLS;
     // A decoder is replaced only when a database connection upgrades to TLS, before its login.
-    if (this.#detector.examineRequest(packet) && hadDecoder) this.#loginCalls = ENCRYPTED_LOGIN_CALLS;
+    if (this.#detector.examineRequest(packet) && hadDecoder) this.#loginCalls = loginCalls;
     const { bytes, payloadStart, payloadEnd, payloadBytes } = packet;
     const { decoder } = this.#detector;
     if (decoder === null)
@@ -152,7 +169,8 @@ export class CallTracker {
     const areSetup = (decoded?.commands ?? ['']).map((_, index) => isSetupAt(index));
     // MySQL blocks a host whose logins break off (`max_connect_errors`). It greets first, even if TLS follows.
     const mayBeLogin = this.#firstSender === 'callee' && this.openedAtMs > -Infinity;
-    const isSpared = this.#loginCalls > 0 || (isOpaque && mayBeLogin && this.#responses < ENCRYPTED_LOGIN_CALLS);
+    const loginCalls = protocol === 'tls' ? this.#mysqlLoginCalls : ENCRYPTED_LOGIN_CALLS;
+    const isSpared = this.#loginCalls > 0 || (isOpaque && mayBeLogin && this.#responses < loginCalls);
     const hasPosition = !isSpared && !isContinued && decoded?.count !== 0;
     const position = hasPosition ? this.#positions.next(protocol, packet, decoded, nowMs) : null;
     this.#hasRequest = true;

@@ -51,7 +51,7 @@ test('reassembles a chunked body, wherever the segments end', () => {
 
 test.each([
   ['a missed packet', ['POST /b HTTP/1.1\r\nContent-Length: 4\r\n\r\na', 2, 'bcd']],
-  ['a body above the limit', ['POST /b HTTP/1.1\r\nContent-Length: 4000000\r\n\r\n', 'abc']],
+  ['a body above the limit', ['POST /b HTTP/1.1\r\nContent-Length: 40000000\r\n\r\n', 'abc']],
   ['an invalid length', ['POST /b HTTP/1.1\r\nContent-Length: -1\r\n\r\n']],
 ])('drops a request with %s, and reads the next', (_, segments) => {
   expect(lessonsOf([...segments, OK, GET, OK])).toMatchObject([{ problem: 'incomplete' }, { target: '/a?b=1' }]);

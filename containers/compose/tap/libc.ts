@@ -11,7 +11,7 @@ const KOFFI_FILE = '/usr/local/lib/orrery/koffi.node';
 type Koffi = typeof koffiModule;
 type Call = (...args: (number | bigint | Uint8Array | null)[]) => number;
 
-const koffi = createRequire(import.meta.url)(KOFFI_FILE) as Koffi;
+export const koffi = createRequire(import.meta.url)(KOFFI_FILE) as Koffi;
 const libc = koffi.load('libc.so.6');
 const declare = (declaration: string): Call => libc.func(declaration) as unknown as Call;
 

@@ -120,7 +120,10 @@ export class PacketFaultInjector {
       this.#queue?.setVerdict(packet.id, action === 'pass' ? action : resetsSender ? 'refuse' : 'drop');
     };
     const sendPrefix = ({ bytes }: Queued, breakAt: number): void => this.#send(prefixOf(bytes, breakAt));
-    this.#gate = scope && { scope, calls: new CallGate({ emit, settle, sendPrefix, nowMs: kernelClockMs }, salt) };
+    this.#gate = scope && {
+      scope,
+      calls: new CallGate({ emit, settle, sendPrefix, nowMs: kernelClockMs }, salt, scope.writingFunctions),
+    };
     this.#setRules();
   }
 

@@ -1,17 +1,21 @@
 /** Reassembles whole HTTP/1 requests from the bytes that a client sends (RFC 9112). Text is in byte strings. Pure. */
-import type { TapExchange } from '../../shared/protocol/tap.ts';
+import { LEARNED_BODY_BYTES_MAX as BODY_BYTES_MAX, type TapExchange } from '../../shared/protocol/tap.ts';
 
-/** The largest body that Orrery repeats, and room for its head. */
-const [BODY_BYTES_MAX, HEAD_BYTES_MAX] = [3 * 1_048_576, 131_072];
+const HEAD_BYTES_MAX = 131_072;
 const REQUEST_LINE = /^([A-Z]{3,12}) (\/\S*) HTTP\/1\.[01]$/;
 
-export type ParsedRequest = Pick<TapExchange, 'method' | 'target' | 'headers' | 'body'>;
+/** A longer body is kept in parts, because joining them would double it. */
+const PART_BYTES = 256 * 1_024;
+
+/** `parts` come before `body`. */
+export type ParsedRequest = Pick<TapExchange, 'method' | 'target' | 'headers' | 'body'> & { parts?: string[] };
 
 /** Its methods are generators that yield until enough bytes have arrived. */
 export class RequestParser {
   /** The requests that are complete, for the caller to take. */
   readonly requests: ParsedRequest[] = [];
   #buffer = '';
+  #body = { parts: [] as string[], text: '', length: 0 };
   readonly #parsing = this.#parse();
 
   /** Returns false once the bytes are not HTTP/1, or a request is too large. */
@@ -31,25 +35,33 @@ export class RequestParser {
       });
       const valueOf = (wanted: string) => headers.find(([name]) => name.toLowerCase() === wanted)?.[1];
       const isChunked = /chunked/i.test(valueOf('transfer-encoding') ?? '');
-      const body = yield* isChunked ? this.#chunks() : this.#take(Number(valueOf('content-length') ?? 0));
-      if (body === null) return;
-      this.requests.push({ method, target, headers, body });
+      if (!(yield* isChunked ? this.#chunks() : this.#addToBody(Number(valueOf('content-length') ?? 0)))) return;
+      const { parts, text: body } = this.#body;
+      this.requests.push({ method, target, headers, body, ...(parts.length > 0 && { parts }) });
+      this.#body = { parts: [], text: '', length: 0 };
     }
   }
 
-  *#chunks(): Generator<void, string | null> {
-    for (let body = ''; body.length <= BODY_BYTES_MAX;) {
+  *#chunks(): Generator<void, boolean> {
+    for (;;) {
       const size = Number.parseInt((yield* this.#upTo('\r\n')) ?? '', 16);
       if (size === 0) {
         // Trailers end with an empty line.
         while (yield* this.#upTo('\r\n'));
-        return body;
+        return true;
       }
-      const chunk = yield* this.#take(size);
-      if (chunk === null || (yield* this.#take(2)) !== '\r\n') break;
-      body += chunk;
+      if (!(yield* this.#addToBody(size)) || (yield* this.#take(2)) !== '\r\n') return false;
     }
-    return null;
+  }
+
+  *#addToBody(length: number): Generator<void, boolean> {
+    const body = this.#body;
+    if (!Number.isInteger(length) || length < 0 || (body.length += length) > BODY_BYTES_MAX) return false;
+    for (let left = length; left > 0; left -= PART_BYTES) {
+      if (body.text.length >= PART_BYTES) [body.parts[body.parts.length], body.text] = [body.text, ''];
+      body.text += yield* this.#take(Math.min(left, PART_BYTES));
+    }
+    return true;
   }
 
   *#upTo(separator: string): Generator<void, string | null> {
@@ -57,11 +69,10 @@ export class RequestParser {
       if (this.#buffer.length > HEAD_BYTES_MAX) return null;
       yield;
     }
-    return (yield* this.#take(this.#buffer.indexOf(separator) + separator.length))?.slice(0, -separator.length) ?? null;
+    return (yield* this.#take(this.#buffer.indexOf(separator) + separator.length)).slice(0, -separator.length);
   }
 
-  *#take(length: number): Generator<void, string | null> {
-    if (!Number.isInteger(length) || length < 0 || length > BODY_BYTES_MAX) return null;
+  *#take(length: number): Generator<void, string> {
     while (this.#buffer.length < length) yield;
     const taken = this.#buffer.slice(0, length);
     this.#buffer = this.#buffer.slice(length);

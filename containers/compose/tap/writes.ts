@@ -83,18 +83,8 @@ export const setsInsertId = (query: { redacted: string } | null): boolean =>
 
 const HASH_CHARACTERS = 12;
 
-/** The audit's marks. */
-const MARKS = /zq[a-z\d]{4}\d{5}/gi;
-
-/** Identifies a request's content. If that is text with marks, a dot and the hash of the rest follow. */
+/** Identifies a request's content. Without the salt, which stays in memory, a value cannot be guessed from it. */
 export function hashOf(salt: string, parts: readonly (Uint8Array | string)[]): string {
-  const rest = parts.map((part) => (typeof part === 'string' ? part.replaceAll(MARKS, '') : part));
-  const hasMarks = rest.some((part, index) => part !== parts[index]);
-  return hasMarks ? `${digestOf(salt, parts)}.${digestOf(salt, rest)}` : digestOf(salt, parts);
-}
-
-/** Without the salt, which stays in memory, a value cannot be guessed from it. */
-function digestOf(salt: string, parts: readonly (Uint8Array | string)[]): string {
   // Loaded on first use, to keep an idle tap small.
   const hash = process.getBuiltinModule('node:crypto').createHmac('sha256', salt);
   for (const part of parts) hash.update(part);

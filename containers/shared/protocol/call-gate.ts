@@ -9,10 +9,15 @@ export type GateScope = {
   except: readonly string[];
   /** Where other containers listen. The container's own calls to these ports stay in the kernel, which is faster. */
   serverPorts?: readonly number[];
+  /** The SQL functions that may change rows. A `SELECT` that calls one is a write. */
+  writingFunctions?: readonly string[];
 };
 
 /** Stands for tables whose names are not known, such as those behind a view. */
 export const ANY_TABLE = '*';
+
+/** In place of the name of the reads that wait for a verdict, it holds all of them, and each start of a transaction. */
+export const EVERY_READ = '*';
 
 export type GatedCall = {
   id: number;
@@ -54,6 +59,8 @@ export type GatedCall = {
 export type GateEvent = { atMs: number } & (
   | { type: 'call'; call: GatedCall }
   | { type: 'ended'; id: number; hash?: string; hasKey?: true; isInTransaction?: true; hasFailed?: true }
+  /** The caller has closed the connection of a call that is still held. */
+  | { type: 'abandoned'; id: number }
   | { type: 'issued'; id: number; ids: string[] }
 );
 

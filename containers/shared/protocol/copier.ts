@@ -12,6 +12,8 @@ export type CopierJob =
   | { kind: 'measure' }
   /** `shared`: the indexes of the sources whose owners are made up by Docker Desktop's file sharing. */
   | { kind: 'copy'; shared: number[] }
+  /** Gives each volume only the owner and mode of its source. */
+  | { kind: 'root' }
   /** Applies what changed in the sources since the `last` job, and keeps all else. */
   | { kind: 'sync'; shared: number[]; last: CopyTimes }
   /** Reads the TCP sockets of the network namespace that the copier has joined. */
@@ -21,6 +23,7 @@ export type CopierJob =
 
 export type CopierResults = {
   measure: { sources: { bytes: number; kind: 'folder' | 'file' | 'special' }[]; freeBytes: number };
+  root: object;
   copy: { times: CopyTimes };
   /** `changed` has the paths within each source, each with a leading slash; empty for the source itself. */
   sync: { times: CopyTimes; changed: string[][] };

@@ -3,9 +3,19 @@ export const ROLES = ['master', 'worker', 'headnode', 'datanode'] as const;
 export type Role = (typeof ROLES)[number];
 /**
  * The programs in the container image: the node roles, the weather mirror of an exported cluster, and for Compose
- * projects the tap (packet capture), the store client (database access), and a sandbox's copier and relay.
+ * projects the tap (packet capture), the store client (database access), and a sandbox's copier, relay, file client and
+ * launcher of a host's application.
  */
-export const IMAGE_PROGRAMS = [...ROLES, 'mirror', 'tap', 'store-client', 'copier', 'relay'] as const;
+export const IMAGE_PROGRAMS = [
+  ...ROLES,
+  'mirror',
+  'tap',
+  'store-client',
+  'copier',
+  'relay',
+  'file-client',
+  'host-app',
+] as const;
 
 /** A program's entry file, relative to the repository. */
 export const sourceOf = (program: string): string =>

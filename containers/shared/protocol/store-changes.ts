@@ -7,9 +7,9 @@ export type Cell = string | number | boolean | null;
 export type Row = Record<string, Cell>;
 
 export type RowChange = {
-  /** The service's name, as in the audit. */
+  /** The service's name. */
   store: string;
-  /** The table, collection or key pattern, as in the audit. */
+  /** The table, collection or key pattern. */
   table: string;
   /** The names of the key columns; empty if it has none. */
   key: string[];
@@ -22,7 +22,7 @@ export type RowChange = {
 /** `references` has the table to which each foreign key of a single column refers, by that column. */
 export type TrackedTable = Pick<RowChange, 'store' | 'table'> & { references: Record<string, string> };
 
-/** The schema or database that holds the change logs, or else the beginning of their names. The audit's readers skip it. */
+/** The schema or database that holds the change logs, or else the beginning of their names. */
 export const TRACKING_NAMESPACE = 'orrery_tracking';
 
 /** Begins the cause of a restore that has timed out. */
@@ -35,7 +35,8 @@ export type TrackingAction =
   /** If the server's own login is no administrator's, the first of `logins` that is one takes its place. */
   | { type: 'start'; data: 'disposable'; logins: Login[] }
   | { type: 'changes' }
-  | { type: 'locks' }
+  /** With `ports`, only the waits of connections from these source ports count, as far as the server tells them apart. */
+  | { type: 'locks'; ports?: number[] }
   | { type: 'rows'; table: string }
   | { type: 'skip-ids'; count: number }
   | { type: 'spare'; table: string }
@@ -52,11 +53,17 @@ export type TrackingRequest = {
 };
 
 /**
- * `start` also lists the `tables`, and `locks` sets `hasLockWait` if the system can tell. `refused`: the server was reached, so
+ * `start` also lists the `tables` and `writingFunctions`, and `locks` sets `hasLockWait` if the system can tell. `refused`: the server was reached, so
  * that a search for its new address or primary would not help.
  */
 export type TrackingResult =
-  | { status: 'done'; changes: RowChange[]; tables?: TrackedTable[]; hasLockWait?: boolean }
+  | {
+      status: 'done';
+      changes: RowChange[];
+      tables?: TrackedTable[];
+      writingFunctions?: string[];
+      hasLockWait?: boolean;
+    }
   | { status: 'refused'; cause: string }
   | ReadFailure;
 

@@ -22,7 +22,7 @@ export type Login = {
 
 /**
  * One server process of a database. `addresses` are the IP addresses of its container; the list is empty while the
- * container is down. Only the audit's readers use `tls`.
+ * container is down. Only the trackers use `tls`.
  */
 export type StoreServer = { node: string; addresses: string[]; port: number; login: Login; tls?: boolean };
 

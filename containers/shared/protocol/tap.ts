@@ -330,6 +330,8 @@ export type TapMessage =
   | TapReport
   /** Sent only while the tap is learning. */
   | { type: 'lesson'; lesson: TapLesson }
+  /** The beginning of the next lesson's body. As JSON, a whole upload would not fit into the tap's memory. */
+  | { type: 'body'; bytes: string }
   /** Sent only while the gate is open. */
   | { type: 'gated'; event: GateEvent }
   /**
@@ -362,3 +364,6 @@ export type TapCommand =
   | { command: number; type: 'verdict'; id: number; verdict: GateVerdict }
   /** Sets the ids of the host-network containers whose loopback connections this tap reports. */
   | { command: number; type: 'watch'; containers: readonly string[] };
+
+/** The largest body of a request that is learned: an upload of 32 MiB, with its form. */
+export const LEARNED_BODY_BYTES_MAX = 32 * 1_048_576 + 65_536;

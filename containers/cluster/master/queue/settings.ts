@@ -1,4 +1,4 @@
-/** The master's settings, as plain data so that tests can override them. docs/algorithms.md explains the values. */
+/** The master's settings, as plain data so that tests can override them. docs/algorithms.md explains the mechanisms. */
 import { PHI_DEFAULTS } from '../../algorithms/phi-accrual.ts';
 import { autoscalerDefaults, type AutoscalerSettings } from '../../../shared/protocol/autoscaler.ts';
 import type { BalancerParameters } from '../../../shared/protocol/balancing.ts';

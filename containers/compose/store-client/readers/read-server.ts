@@ -1,6 +1,6 @@
-/** Logs in to a server and reads it, whatever its system. */
-import type { StoreInput, StoreResult, StoreServer } from '../../../shared/protocol/store-client.ts';
-import type { ReadableSystem, ReadFailure, ReadRequest, ServerProbe } from '../../../shared/protocol/store-reading.ts';
+/** Logs in to a server and finds its role, whatever its system. */
+import type { StoreInput, StoreServer } from '../../../shared/protocol/store-client.ts';
+import type { ReadableSystem, ReadFailure, ServerProbe } from '../../../shared/protocol/store-reading.ts';
 import { CONNECTION_LOST, explain, type StoreReader, type Unreadable } from './reader.ts';
 
 const MODULES: Record<ReadableSystem, () => Promise<{ reader: StoreReader }>> = {
@@ -52,19 +52,4 @@ async function homeOf(reader: StoreReader, server: StoreServer): Promise<string 
   if (database !== undefined && databases.includes(database)) return database;
   const candidates = databases.length === 1 ? databases : databases.filter((name) => name !== 'postgres');
   return candidates.length === 1 ? (candidates[0] ?? null) : null;
-}
-
-export async function readServer(reader: StoreReader, request: ReadRequest): Promise<StoreResult<'read'>> {
-  const attempt = async (): Promise<StoreResult<'read'>> =>
-    (await reader.role(request.server)).status === 'primary'
-      ? { status: 'read', ...(await reader.read(request)) }
-      : { status: 'failed', cause: 'it is no longer the primary' };
-  return attempt()
-    .catch((error: unknown) => {
-      if (explain(reader, error) !== CONNECTION_LOST) throw error;
-      // A pooled connection may predate a restart of the server.
-      reader.closeIdle();
-      return attempt();
-    })
-    .catch((error: unknown) => failureOf(explain(reader, error)));
 }

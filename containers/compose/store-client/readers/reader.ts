@@ -1,6 +1,5 @@
-/** What the audit needs from each system. A new system is one file that implements `StoreReader`. */
+/** What it takes to find a system's primary and a login for it, before its changes are tracked. */
 import type { StoreServer } from '../../../shared/protocol/store-client.ts';
-import type { ReadRequest, ServerReading } from '../../../shared/protocol/store-reading.ts';
 import { causeOf, TimedOut } from '../connections.ts';
 
 export const STATEMENT_TIMEOUT_MS = 20_000;
@@ -9,8 +8,6 @@ export const RESPONSE_TIMEOUT_MS = STATEMENT_TIMEOUT_MS + 5_000;
 /** Timeout of a connection attempt, and of a call that reads no data. */
 export const GREETING_TIMEOUT_MS = 5_000;
 export const LOCK_TIMEOUT_MS = 2_000;
-/** No further table or batch of keys is begun once a store has been read for this long. */
-export const STORE_BUDGET_MS = 40_000;
 /** Connections are closed soon, because an open one delays PostgreSQL's smart shutdown. */
 export const IDLE_TIMEOUT_MS = 1_000;
 
@@ -27,10 +24,8 @@ export class Unreadable extends Error {
 
 export const LOGIN_REJECTED = new Unreadable('login', 'the login was rejected');
 export const FORBIDDEN = new Unreadable('place', 'the user may not read it');
-export const PARTLY_FORBIDDEN = new Unreadable('place', 'the user may read only some of its tables');
 export const TOO_SLOW = new Unreadable('place', `reading it took more than ${STATEMENT_TIMEOUT_MS / 1_000} s`);
 export const LOCKED = new Unreadable('place', `it was locked for more than ${LOCK_TIMEOUT_MS / 1_000} s`);
-export const OUT_OF_TIME = new Unreadable('place', `the ${STORE_BUDGET_MS / 1_000} s for its store were used up`);
 export const NOT_READY = new Unreadable('server', 'it is starting or shutting down');
 export const NO_CONNECTION_LEFT = new Unreadable('server', 'it has no free connection');
 export const NEEDS_TLS = new Unreadable('transport', 'it requires TLS');
@@ -46,7 +41,6 @@ export type StoreReader = {
   role(server: StoreServer): Promise<Role>;
   /** The databases that the login can see, without the system's. Left out if names have no qualifier. */
   databases?(server: StoreServer): Promise<string[]>;
-  read(request: ReadRequest): Promise<ServerReading>;
   /** Translates an error response of the server; null for any other error. */
   translate(error: unknown): Unreadable | null;
   closeIdle(): void;
@@ -68,8 +62,3 @@ export function explain(reader: Pick<StoreReader, 'translate'>, thrown: unknown)
     return new Unreadable('server', 'it does not respond');
   return CONNECTION_LOST;
 }
-
-/** Whether small changes of the sum are still visible. */
-export const isExact = (sum: number): boolean => Math.abs(sum) <= Number.MAX_SAFE_INTEGER;
-
-export { isKeyName } from '../../../shared/protocol/store-reading.ts';

@@ -7,7 +7,7 @@ export type TablePath = { database: string; schema: string | null; table: string
 /** The schema that names leave out; null if the system has no schemas. */
 type Defaults = { defaultSchema: string | null };
 
-export const quote = (part: string): string => (/[."*]/.test(part) ? `"${part.replaceAll('"', '""')}"` : part);
+const quote = (part: string): string => (/[."*]/.test(part) ? `"${part.replaceAll('"', '""')}"` : part);
 
 /** Such as `orders`, `billing.orders` or `shop.public.orders`: the database and schema are left out where they are the default. */
 export function nameOf(

@@ -154,7 +154,11 @@ class MongoTracker implements Tracker {
   }
 
   async #databases(client: MongoClient): Promise<string[]> {
-    const { databases } = await client.db('admin').admin().listDatabases({ nameOnly: true });
+    // A login that may open only some of them is refused.
+    const { databases } = await client
+      .db('admin')
+      .admin()
+      .listDatabases({ nameOnly: true, authorizedDatabases: false });
     const names = databases.map(({ name }) => name).filter((name) => !SYSTEM_DATABASES.has(name));
     if (!names.includes(TRACKING_NAMESPACE)) throw LOG_LOST;
     return names.filter((name) => name !== TRACKING_NAMESPACE);

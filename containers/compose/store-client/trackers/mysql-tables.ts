@@ -38,9 +38,16 @@ export const quote = (...names: string[]): string => names.map((name) => `\`${na
 
 export const errorNumberOf = (error: unknown): number => (error as { errno?: number } | null)?.errno ?? 0;
 
-/** The condition that a column of `information_schema` names none of the server's own databases. */
+const LEFT_OUT = '@orrery_left_out';
+
+/** The condition that a column of `information_schema` names none of the server's own databases, and none that is left out. */
 export const isApplications = (column: string): string =>
-  `${column} NOT IN ('information_schema', 'performance_schema', 'mysql', 'sys')`;
+  `${column} NOT IN ('information_schema', 'performance_schema', 'mysql', 'sys')
+    AND FIND_IN_SET(CAST(HEX(${column}) AS BINARY), CAST(COALESCE(${LEFT_OUT}, '') AS BINARY)) = 0`;
+
+/** Hides these databases from the session's later queries. */
+export const leaveOut = (databases: readonly string[]): string =>
+  `SET ${LEFT_OUT} = '${databases.map((name) => Buffer.from(name).toString('hex').toUpperCase()).join()}'`;
 
 const NUMBER = /^((tiny|small|medium|big)?int|decimal|float|double|bit|year)$/;
 const BINARY = /binary|blob|geom|point|linestring|polygon|vector/;

@@ -1,18 +1,18 @@
 /** Tracks MySQL and MariaDB. */
 import { setTimeout as delay } from 'node:timers/promises';
-import { createConnection, type Connection } from 'mysql2';
 import { TRACKING_NAMESPACE, type Addition } from '../../../shared/protocol/store-changes.ts';
-import type { StoreServer } from '../../../shared/protocol/store-client.ts';
-import { ConnectionPool, hostOf } from '../connections.ts';
-import { GREETING_TIMEOUT_MS, IDLE_TIMEOUT_MS } from '../readers/reader.ts';
+import type { Login, StoreServer } from '../../../shared/protocol/store-client.ts';
 import { nameOf } from '../readers/table-names.ts';
 import { pairRows } from './cells.ts';
+import { combined } from './combined.ts';
+import { pool, using } from './mysql-connection.ts';
 import { addCounts, copyRows, writeCounts, type Counts, type Difference, type Source } from './mysql-shadows.ts';
 import { MysqlSources } from './mysql-sources.ts';
 import {
   cellLiteral,
   errorNumberOf,
   isApplications,
+  leaveOut,
   packedColumns,
   quote,
   rowOf,
@@ -26,9 +26,7 @@ import {
   LISTED_ROWS_MAX,
   schemaChanged,
   TOO_MANY_CHANGES,
-  WAIT_MS,
   waitUntil,
-  WORK_TIMEOUT_MS,
   type ListedTable,
   type TableChange,
   type Target,
@@ -36,66 +34,9 @@ import {
   type Tracker,
 } from './tracker.ts';
 
-/** The SQL mode accepts every value that a table may hold. The comments are read only by MySQL 8 or by MariaDB. */
-const SESSION = `
-  SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED;
-  SET sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES', time_zone = '+00:00', autocommit = 1, foreign_key_checks = 0,
-    sql_safe_updates = 0, sql_select_limit = 18446744073709551615, ${RESTORING},
-    lock_wait_timeout = ${WAIT_MS / 1_000}, innodb_lock_wait_timeout = ${WAIT_MS / 1_000}
-    /*!80003 , information_schema_stats_expiry = 0, max_execution_time = 0 */ /*M! , max_statement_time = 0, check_constraint_checks = 0 */`;
 const SNAPSHOT = 'SET TRANSACTION ISOLATION LEVEL REPEATABLE READ; START TRANSACTION WITH CONSISTENT SNAPSHOT';
 const DEADLOCK = 1213;
 const LOG_BATCH_ROWS = 2_000;
-
-const queryOn =
-  (connection: Connection): Query =>
-  (sql) =>
-    new Promise((resolve, reject) => {
-      // The loss of the connection is reported to the connection, and not to its query.
-      connection.once('error', reject);
-      let rows: never[] = [];
-      connection
-        .query({ sql, rowsAsArray: true, typeCast: (field) => field.string('utf8') })
-        .on('fields', () => (rows = []))
-        .on('result', (row) => Array.isArray(row) && rows.push(row as never))
-        .on('error', reject)
-        .on('end', () => {
-          connection.off('error', reject);
-          resolve(rows);
-        });
-    });
-
-/** A failure closes the connection, which ends its transaction and its locks. */
-const pool = new ConnectionPool<Connection>(
-  {
-    async open(server, onClosed) {
-      const connection = createConnection({
-        host: hostOf(server),
-        port: server.port,
-        user: server.login.user ?? 'root',
-        password: server.login.password ?? '',
-        multipleStatements: true,
-        connectTimeout: GREETING_TIMEOUT_MS,
-        connectAttributes: { program_name: 'orrery' },
-        flags: ['-LOCAL_FILES'],
-        // As in the reader, neither a certificate nor the server's key can be verified.
-        allowPublicKeyRetrieval: true,
-        ...(server.tls === true && { ssl: { rejectUnauthorized: false } }),
-      });
-      await queryOn(connection.on('error', onClosed).on('end', onClosed))(SESSION).catch((error: unknown) => {
-        connection.destroy();
-        throw error;
-      });
-      return connection;
-    },
-    close: (connection) => connection.end(() => connection.destroy()),
-    survives: () => false,
-  },
-  IDLE_TIMEOUT_MS,
-);
-
-const using = <Result>(server: StoreServer, work: (query: Query) => Promise<Result>): Promise<Result> =>
-  pool.use(server, WORK_TIMEOUT_MS, (connection) => work(queryOn(connection)));
 
 /** By quoted name: the next value of each auto-increment, and of each of MariaDB's sequences. */
 type Positions = Record<'tables' | 'sequences', Map<string, string>>;
@@ -132,6 +73,8 @@ function countsOf(difference: Difference): Counts {
 
 class MysqlTracker implements Tracker {
   readonly #target: Target;
+  readonly #login: Login;
+  readonly #taken: readonly string[];
   readonly #sources: MysqlSources;
   #endFailure: (() => Promise<void>) | undefined;
   readonly #states = new StateTree<Saved>({
@@ -140,9 +83,13 @@ class MysqlTracker implements Tracker {
     positions: { tables: new Map(), sequences: new Map() },
   });
 
-  constructor(target: Target, sources: MysqlSources) {
-    this.#target = target;
-    this.#sources = sources;
+  /** `taken` are the databases that other logins track. */
+  constructor(target: Target, login: Login, taken: readonly string[], sources: MysqlSources) {
+    [this.#target, this.#login, this.#taken, this.#sources] = [target, login, taken, sources];
+  }
+
+  get #server(): StoreServer {
+    return { ...this.#target.server, login: this.#login };
   }
 
   changes(): Promise<TableChange[]> {
@@ -313,7 +260,7 @@ class MysqlTracker implements Tracker {
     await this.#endFailure?.();
     if (ms === 0) return;
     const [taken, ending] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
-    const released = using(this.#target.server, async (query) => {
+    const released = using(this.#server, async (query) => {
       await query(`DO GET_LOCK(${FAILURE_LOCK}, 0)`);
       taken.resolve();
       await Promise.race([ending.promise, delay(ms, undefined, { ref: false })]);
@@ -324,14 +271,22 @@ class MysqlTracker implements Tracker {
   }
 
   /** Neither query needs a privilege. Waits for rows are only counted. */
-  lockWaits(): Promise<string[]> {
-    return using(this.#target.server, async (query) => {
+  lockWaits(ports?: readonly number[]): Promise<string[]> {
+    return using(this.#server, async (query) => {
       const [[, rowWaits] = []] = await query(`SHOW GLOBAL STATUS LIKE 'Innodb_row_lock_current_waits'`);
-      const others = await query(
-        `SELECT id FROM information_schema.processlist WHERE state REGEXP '^(User|Waiting for .*) lock$'`,
+      const sessions = await query(
+        `SELECT id, SUBSTRING_INDEX(host, ':', -1) FROM information_schema.processlist WHERE state REGEXP '^(User|Waiting for .*) lock$'`,
       );
-      return [...Array.from({ length: Number(rowWaits) }, (_, index) => `row ${index}`), ...others.map(String)];
+      const others = sessions.flatMap(([id = '', port]) => ((ports?.includes(Number(port)) ?? true) ? id : []));
+      return [...Array.from({ length: Number(rowWaits) }, (_, index) => `row ${index}`), ...others];
     });
+  }
+
+  /** A login sees the body only of its own functions. */
+  async writingFunctions(): Promise<string[]> {
+    const listing = `SELECT routine_name FROM information_schema.routines WHERE routine_type = 'FUNCTION' AND ${isApplications('routine_schema')}
+      AND LOWER(COALESCE(routine_definition, 'call')) REGEXP 'insert|update|delete|replace|call'`;
+    return (await this.#using((query) => query(listing))).flat();
   }
 
   tables(): ListedTable[] {
@@ -348,7 +303,8 @@ class MysqlTracker implements Tracker {
   }
 
   #using<Result>(work: (query: Query) => Promise<Result>): Promise<Result> {
-    return using(this.#target.server, async (query) => {
+    return using(this.#server, async (query) => {
+      if (this.#taken.length > 0) await query(leaveOut(this.#taken));
       await this.#sources.refresh(query);
       return work(query);
     });
@@ -360,12 +316,34 @@ const isAdministrator = (server: StoreServer): Promise<boolean> =>
     (await query('SHOW GRANTS')).some(([grant = '']) => /^GRANT .*\b(ALL PRIVILEGES|SUPER)\b.* ON \*\.\* /.test(grant)),
   );
 
+/** Tracks the databases that this login sees beside those `taken`, and adds them to that list. Null if there are none. */
+async function startAs(target: Target, login: Login, taken: string[]): Promise<MysqlTracker | null> {
+  const [server, isFirst] = [{ ...target.server, login }, login === target.server.login];
+  const sources = new MysqlSources(await isAdministrator(server));
+  return using(server, async (query) => {
+    await query(leaveOut(taken));
+    const databases = await query(
+      `SELECT DISTINCT table_schema FROM information_schema.tables WHERE ${isApplications('table_schema')}`,
+    );
+    if (databases.length === 0 && !isFirst) return null;
+    await sources.start(query);
+    const tracker = new MysqlTracker(target, login, [...taken], sources);
+    taken.push(...databases.flat());
+    return tracker;
+  });
+}
+
 export const system: TrackedSystem = {
   isAdministrator,
   async start(target) {
-    const sources = new MysqlSources(await isAdministrator(target.server));
-    await using(target.server, (query) => sources.start(query));
-    return new MysqlTracker(target, sources);
+    const [taken, others]: [string[], MysqlTracker[]] = [[], []];
+    const first = (await startAs(target, target.server.login, taken)) as MysqlTracker;
+    for (const login of target.others) {
+      // Such a login may only read. If the application writes there with another one, its writes say so.
+      const tracker = await startAs(target, login, taken).catch(() => null);
+      if (tracker !== null) others.push(tracker);
+    }
+    return combined(first, others);
   },
   closeIdle: () => pool.closeIdle(),
 };

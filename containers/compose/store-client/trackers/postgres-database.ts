@@ -8,6 +8,7 @@ import {
   CREATE_LOG,
   createTriggers,
   FINGERPRINT,
+  KEEP_TRIGGERS,
   inTransaction,
   LOG,
   NOW_MS,
@@ -44,6 +45,8 @@ export class PostgresDatabase {
   readonly #home: string | null;
   readonly #isSuperuser: boolean;
   readonly #states = new StateTree<Saved>({ state: 0, tables: new Map(), positions: new Map() });
+  /** By table, how often its triggers were found disabled. Its earlier states are lost each time, as when it is altered. */
+  readonly #gaps = new Map<number, number>();
   #relations = new Map<number, Relation>();
   #tables: Saved['tables'] = new Map();
   #sequences: Sequence[] = [];
@@ -232,7 +235,7 @@ export class PostgresDatabase {
     const relations = (await query<[Relation]>(RELATIONS)).flat();
     this.#sequences = (await query<[Sequence]>(SEQUENCES)).flat();
     if (!this.#hasLog && relations.length + this.#sequences.length > 0) {
-      await query(CREATE_LOG);
+      await query(this.#isSuperuser ? `${CREATE_LOG}; ${KEEP_TRIGGERS}` : CREATE_LOG);
       this.#hasLog = true;
     }
     // A session would keep the numbers in its cache across a restore.
@@ -243,12 +246,18 @@ export class PostgresDatabase {
       const logRows = `INSERT INTO ${LOG} SELECT ${oid}, (t.*)::text, 1, t.ctid FROM ONLY ${from} t`;
       // The statements of one query are one transaction, so no row is written between the two.
       if (!hasTriggers) await query(createTriggers(relation) + (areRowsNew && known === undefined ? logRows : ''));
-      if (known !== undefined && known.layout !== layout)
+      if (known !== undefined && !hasTriggers) this.#gaps.set(oid, (this.#gaps.get(oid) ?? 0) + 1);
+      if (known !== undefined && (known.layout !== layout || !hasTriggers))
         await query([LOG, SAVED].map((log) => `DELETE FROM ${log} WHERE relation = ${oid};`).join(''));
       this.#relations.set(oid, relation);
     }
     this.#relations = new Map(relations.map((relation) => [relation.oid, relation]));
-    this.#tables = new Map(relations.map((relation) => [`${relation.oid} ${relation.layout}`, this.#nameOf(relation)]));
+    this.#tables = new Map(
+      relations.map((relation) => [
+        `${relation.oid} ${relation.layout} ${this.#gaps.get(relation.oid)}`,
+        this.#nameOf(relation),
+      ]),
+    );
     this.#fingerprint = fingerprint;
   }
 }

@@ -47,6 +47,18 @@ export const CREATE_LOG = `
     RETURN NULL;
   END $$`;
 
+/** Test suites disable all triggers to load fixtures. Only a superuser may create an event trigger. */
+export const KEEP_TRIGGERS = `
+  CREATE FUNCTION ${TRACKING_NAMESPACE}.keep() RETURNS event_trigger LANGUAGE plpgsql SECURITY DEFINER
+  SET search_path = pg_catalog AS $$ DECLARE disabled record; BEGIN
+    FOR disabled IN SELECT tgrelid::regclass AS relation, tgname FROM pg_trigger
+        WHERE tgfoid = '${TRACKING_NAMESPACE}.record'::regproc AND tgenabled <> 'A' LIMIT 1 LOOP
+      -- That statement fires this trigger again, for the next one.
+      EXECUTE format('ALTER TABLE %s ENABLE ALWAYS TRIGGER %I', disabled.relation, disabled.tgname);
+    END LOOP;
+  END $$;
+  CREATE EVENT TRIGGER ${TRACKING_NAMESPACE} ON ddl_command_end WHEN TAG IN ('ALTER TABLE') EXECUTE PROCEDURE ${TRACKING_NAMESPACE}.keep()`;
+
 const TRIGGERS = {
   [`${TRACKING_NAMESPACE}_rows`]: ['AFTER INSERT OR UPDATE OR DELETE', 'ROW'],
   [`${TRACKING_NAMESPACE}_truncate`]: ['BEFORE TRUNCATE', 'STATEMENT'],
@@ -74,6 +86,11 @@ export const FINGERPRINT = `SELECT concat_ws(' ', ${[
 ]
   .map((rows) => `(SELECT sum(xmin::text::int8) FROM ${rows})`)
   .join(', ')})`;
+
+/** Volatile is the default, so the body has to show a sign too. One in standard SQL has no text. */
+export const WRITING_FUNCTIONS = `SELECT DISTINCT proname::text FROM pg_proc p JOIN pg_language l ON l.oid = prolang
+  WHERE p.oid >= ${FIRST_USER_OID} AND provolatile = 'v' AND prorettype NOT IN ('trigger'::regtype, 'event_trigger'::regtype)
+    AND lanname NOT IN ('c', 'internal') AND prosrc ~* '^$|[[:<:]](insert|update|delete|merge|truncate|perform|call|execute)[[:>:]]'`;
 
 export type Column = { name: string; output: string; isGenerated: boolean };
 

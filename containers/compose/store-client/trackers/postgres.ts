@@ -5,7 +5,7 @@ import type { StoreServer } from '../../../shared/protocol/store-client.ts';
 import { causeOf, ConnectionPool, hostOf } from '../connections.ts';
 import { GREETING_TIMEOUT_MS, IDLE_TIMEOUT_MS, Unreadable } from '../readers/reader.ts';
 import { PostgresDatabase } from './postgres-database.ts';
-import { codeOf, FAILURE, PAUSE, queryOn, TEXT_SETTINGS, type Query } from './postgres-schema.ts';
+import { codeOf, FAILURE, PAUSE, queryOn, TEXT_SETTINGS, WRITING_FUNCTIONS, type Query } from './postgres-schema.ts';
 import {
   REPLICA_BEHIND,
   schemaChanged,
@@ -146,10 +146,17 @@ class PostgresTracker implements Tracker {
     await this.#each((database, query) => database.setDeadline(query, FAILURE, ms));
   }
 
-  async lockWaits(): Promise<string[]> {
-    return (
-      await select<[string]>(this.#target.server, 'SELECT virtualtransaction FROM pg_locks WHERE NOT granted')
-    ).flat();
+  /** Only a superuser sees the ports of other users' sessions. */
+  async lockWaits(ports?: readonly number[]): Promise<string[]> {
+    const waits = await select<[string, number | null]>(
+      this.#target.server,
+      'SELECT virtualtransaction, client_port FROM pg_locks LEFT JOIN pg_stat_activity USING (pid) WHERE NOT granted',
+    );
+    return waits.flatMap(([wait, port]) => (port === null || (ports?.includes(Number(port)) ?? true) ? wait : []));
+  }
+
+  async writingFunctions(): Promise<string[]> {
+    return [...(await this.#each((_, query) => query<[string]>(WRITING_FUNCTIONS))).values()].flat(2);
   }
 
   tables(): ListedTable[] {

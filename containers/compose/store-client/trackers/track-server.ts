@@ -44,7 +44,8 @@ async function perform(system: TrackedSystem, request: TrackingRequest): Promise
     const target = { ...(await loginsOf(system, server, action.logins)), home };
     const tracker = await system.start(target);
     started.set(id, { target, tracker, states: new Set(), waits: [] });
-    return { tables: tracker.tables?.().map((table) => ({ store, ...table })) ?? [] };
+    const tables = tracker.tables?.().map((table) => ({ store, ...table })) ?? [];
+    return { tables, writingFunctions: (await tracker.writingFunctions?.()) ?? [] };
   }
   const entry = started.get(id);
   if (entry === undefined) throw refusal("Orrery's store client was restarted, and has lost the saved states");
@@ -57,7 +58,7 @@ async function perform(system: TrackedSystem, request: TrackingRequest): Promise
   if (action.type === 'skip-ids') return (await tracker.skipIds?.(action.count), {});
   if (action.type === 'add') return (await tracker.add?.(action), {});
   if (action.type === 'locks') {
-    const waits = await tracker.lockWaits?.();
+    const waits = await tracker.lockWaits?.(action.ports);
     return waits ? { hasLockWait: waits.some((wait) => !entry.waits.includes(wait)) } : {};
   }
   if ('ms' in action) return (await tracker[action.type]?.(action.ms), {});

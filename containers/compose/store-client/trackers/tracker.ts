@@ -53,7 +53,9 @@ export type Tracker = {
   fail?(ms: number): Promise<void>;
   expire?(ms: number): Promise<void>;
   /** A key for each wait for a lock, which stays the same while that lasts. */
-  lockWaits?(): Promise<string[]>;
+  lockWaits?(ports?: readonly number[]): Promise<string[]>;
+  /** The names of the application's SQL functions that may change rows. */
+  writingFunctions?(): Promise<string[]>;
   /** As of the last call. A store of keys has none. */
   tables?(): ListedTable[];
 };

@@ -118,7 +118,8 @@ function isSafeToShow(segment: string, previous: string): boolean {
   const cached = visibilityCache.get(cacheKey);
   if (cached !== undefined) return cached;
   if (visibilityCache.size >= VISIBILITY_CACHE_MAX) visibilityCache.clear();
-  const isSecret = BEFORE_SECRET.test(previous) || (BEFORE_USER_NAME.test(previous) && !ACTION.test(segment));
+  const isSecret =
+    BEFORE_SECRET.test(previous) || (BEFORE_USER_NAME.test(previous) && !ACTION.test(segment) && !isRelation(segment));
   const isHarmless = !isSecret && consistsOfWords(segment);
   visibilityCache.set(cacheKey, isHarmless);
   return isHarmless;
@@ -141,7 +142,12 @@ function consistsOfWords(segment: string): boolean {
   });
 }
 
-const isWord = (word: string): boolean => isPronounceable(word) || isCommonWord(word.toLowerCase());
+/** A suffix makes a rare pair with many ordinary stems, as in `fulfillment` and `modify`. */
+const isWord = (word: string): boolean =>
+  isPronounceable(word.replace(/(?<=.{3})(?:ments?|ify|ness|ly)$/, '')) || isCommonWord(word.toLowerCase());
+
+/** A common word in such a form is no one's name, as in `/user/starred`. */
+const isRelation = (segment: string): boolean => /(?:ed|ing|ers|tions)$/.test(segment) && isCommonWord(segment);
 
 /**
  * Whether a word is plausible in a camel-case name. Random mixed-case text splits mostly into short words and runs of

@@ -9,6 +9,7 @@ import { cinemaRoutes } from './cinema.mjs';
 import { clinicRoutes } from './clinic.mjs';
 import { clubRoutes } from './club.mjs';
 import { created, first, isFixed, isUnavailable, onReplica, sql, transaction } from './database.mjs';
+import { courierRoutes } from './courier.mjs';
 import { depotRoutes } from './depot.mjs';
 import { dinerRoutes } from './diner.mjs';
 import { forumRoutes } from './forum.mjs';
@@ -71,6 +72,7 @@ const routes = {
   ...depotRoutes,
   ...dinerRoutes,
   ...printshopRoutes,
+  ...courierRoutes,
   ...salonRoutes,
   ...guestbookRoutes,
   ...forumRoutes,

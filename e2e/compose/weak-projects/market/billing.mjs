@@ -4,7 +4,7 @@ import { bankRoutes, count, once } from './bank.mjs';
 import { isFixed, transaction } from './database.mjs';
 
 const TOLERANCE_S = 5;
-// Stands for a clock, so that the code expires between two stages of a run on any machine.
+// Stands for a clock, so that the code expires between two stages of a run on any machine. The smoke test and the search for jobs each send one.
 let audits = 0;
 
 function isSigned(event, header = '') {
@@ -16,7 +16,7 @@ function isSigned(event, header = '') {
 export const billingRoutes = {
   'POST /billing/events': (event, _, headers) =>
     isSigned(event, headers['stripe-signature']) ? once(event.id, count('events')) : [400],
-  'POST /billing/confirm': (goal) => (audits > 1 ? [410] : bankRoutes['POST /bank/goals'](goal)),
+  'POST /billing/confirm': (goal) => (audits > 2 ? [410] : bankRoutes['POST /bank/goals'](goal)),
   'POST /billing/audit': () => ((audits += 1), transaction(count('boxes'))),
   async 'POST /billing/refunds'() {
     const reference = randomUUID();

@@ -44,6 +44,11 @@ services:
     profiles: [printshop]
     entrypoint: ['/usr/local/bin/node', '/market/printer.mjs']
     depends_on: { db: { condition: service_healthy } }
+  van:
+    <<: *node
+    profiles: [courier]
+    entrypoint: ['/usr/local/bin/node', '/market/van.mjs']
+    depends_on: { db: { condition: service_healthy } }
   files:
     <<: *node
     profiles: [depot, market, studio, files]
@@ -73,5 +78,11 @@ services:
     <<: *db
     profiles: [studio, printshop, depot]
     entrypoint: ['/usr/bin/redis-server', '--protected-mode', 'no', '--save', '']
+    environment: {}
+    healthcheck: { disable: true }
+  queue:
+    <<: *db
+    profiles: [courier]
+    entrypoint: ['/usr/bin/redis-server', '--protected-mode', 'no', '--dir', '/tmp', '--save', '${FIXED:+3600 1}']
     environment: {}
     healthcheck: { disable: true }

@@ -12,7 +12,7 @@ await send('DELETE', '/bike');
 await send('POST', '/purchase/callback');
 await send('GET', '/purchase/return');
 await send('POST', '/topups', { card: 'blue' });
-await send('POST', '/daypasses');
+await send('POST', '/daypasses', { day: 'monday' });
 await send('POST', '/regulars', { name: 'Ada' });
 await send('POST', '/tips');
 await send('GET', '/tips');

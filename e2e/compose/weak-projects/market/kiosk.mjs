@@ -97,16 +97,18 @@ export const kioskRoutes = {
   'POST /topups': metered(async ({ card }) => {
     const headers = { 'idempotency-key': isFixed ? card : randomUUID() };
     const charge = await fetch('http://files:8000/charges', { method: 'POST', headers, body: '{}' });
-    return add('insert into topups (charge) values ($1)', (await charge.json()).id);
+    const store = 'insert into topups (charge, key) values ($1, $2) on conflict (key) do update set key = $2';
+    return add(store, (await charge.json()).id, isFixed ? card : null);
   }),
-  async 'POST /daypasses'() {
-    const { id } = await first(sql('insert into daypasses default values returning id'));
-    let charge;
+  async 'POST /daypasses'({ day }) {
+    const claim = 'insert into daypasses (day) values ($1) on conflict (day) do update set day = $1 returning id';
+    const { id } = await first(sql(claim, isFixed ? day : null));
+    const headers = isFixed ? { 'idempotency-key': `pass-${id}` } : {};
     try {
-      charge = await (await fetch('http://files:8000/charges', { method: 'POST', body: '{}' })).json();
+      const charge = await (await fetch('http://files:8000/charges', { method: 'POST', headers, body: '{}' })).json();
       return await add("update daypasses set state = 'paid', charge = $1 where id = $2", charge.id, id);
     } catch (error) {
-      await sql("update daypasses set state = 'failed', charge = $1 where id = $2", isFixed ? charge?.id : null, id);
+      if (!isFixed) await sql("update daypasses set state = 'failed' where id = $1", id);
       throw error;
     }
   },

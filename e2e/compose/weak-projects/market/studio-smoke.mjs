@@ -11,7 +11,7 @@ await post('/auth/refresh', { token: (await post('/vouchers')).token });
 await post('/recover', { token: '5f2b8c1d9e7a4036', password: 'battery-staple' });
 await post('/notices', { text: 'No class today' });
 await post('/rosters', { week: 12 });
-await post('/lessons', { amount: 1900 });
+await post('/lessons', { amount: 1900, day: 'monday' });
 await post('/quotes', { amount: 1900 });
 await post('/applause');
 await post('/payouts', { month: 'May' });

@@ -4,8 +4,8 @@ import { add, created, first, isFixed, lock, sql, transaction } from './database
 
 // One connection for all requests, as is usual. A command that is resent would be a defect of its own.
 const redis = new Redis({ host: 'redis', lazyConnect: true, maxRetriesPerRequest: 0 }).on('error', () => undefined);
-const ask = (path, body) =>
-  fetch(`http://files:8000/${path}`, { method: 'POST', body: JSON.stringify(body) }).then((one) => one.json());
+const ask = (path, body, headers = {}) =>
+  fetch(`http://files:8000/${path}`, { method: 'POST', headers, body: JSON.stringify(body) }).then((one) => one.json());
 
 async function takeLock(key) {
   if (isFixed) return (await redis.set(key, 1, 'EX', 30, 'NX')) !== null;
@@ -76,9 +76,11 @@ export const studioRoutes = {
     if ((await redis.set('roster', 1, ...(isFixed ? ['EX', 30] : []), 'NX')) === null) return [409];
     return add('insert into rosters values ($1)', week).finally(() => redis.del('roster').catch(console.error));
   },
-  async 'POST /lessons'({ amount }) {
-    const pending = isFixed && (await first(sql("insert into lessons (state) values ('pending') returning id")));
-    const { id } = await ask('charges', { amount });
+  async 'POST /lessons'({ amount, day }) {
+    const claim =
+      "insert into lessons (state, day) values ('pending', $1) on conflict (day) do update set day = $1 returning id";
+    const pending = isFixed && (await first(sql(claim, day)));
+    const { id } = await ask('charges', { amount }, pending ? { 'idempotency-key': `lesson-${pending.id}` } : {});
     if (!pending) return add("insert into lessons (state, charge) values ('paid', $1)", id);
     return add("update lessons set state = 'paid', charge = $1 where id = $2", id, pending.id);
   },

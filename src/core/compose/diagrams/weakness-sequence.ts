@@ -1,16 +1,11 @@
 /** Builds the sequence diagram of a weak spot: the calls that show it, and the fault around them. Pure. */
 import { OUTSIDE } from '../../shared/services/traffic.ts';
-import type { Proof, ProofWrite } from '../resilience/audit/proof.ts';
-import type { LogTexts, StripCall, WriteStrip } from '../resilience/logs/circumstances.ts';
-import { placeKey } from '../resilience/recording/reading.ts';
 import { edgeText, type ServiceEdge } from '../resilience/edge.ts';
 import { formatRoundedMs, type ResilienceMessage } from '../resilience/message.ts';
 import type { EvidenceStep } from '../resilience/facts/evidence-step.ts';
 import { needsNoFault } from '../resilience/result/causes.ts';
 import type { ReportedWeakness } from '../resilience/result/report.ts';
 import type { Text } from '../../shared/texts.ts';
-import { firstWrongWrite, signsOf } from './proof-layout.ts';
-import { proofTexts } from './proof-texts.ts';
 import {
   lanesOf,
   type ArrowStyle,
@@ -78,32 +73,25 @@ const TEXTS = {
   exit: ['exit {code}', 'sortie {code}', 'salida {code}'],
   exited: ['{service} exited', '{service} s’est arrêté', '{service} terminó'],
   weak: ['weak spot', 'point faible', 'punto débil'],
-  log: ['log', 'journal', 'registro'],
-  result: ['result', 'résultat', 'resultado'],
   failure: ['failure', 'échec', 'error'],
 } satisfies Record<string, Text>;
 
-/**
- * Null for a weak spot without evidence, as in the reports of earlier releases. Times count from the fault's start. Of a
- * weak spot with a proof, the diagram follows one `write`, and ends with what the stores hold of it.
- */
+/** Null for a weak spot without evidence, as in the reports of earlier releases. Times count from the fault's start. */
 export function weaknessSequence(
   weakness: ReportedWeakness,
   t: TranslateSequence,
   translate: (said: ResilienceMessage) => string,
-  write = weakness.proof && firstWrongWrite(weakness.proof),
 ): Sequence | null {
   const { edge, fault, said, evidence, proof } = weakness;
   if (evidence === undefined) return null;
-  const { faultMs, watchedMs } = evidence;
-  const events = write === undefined ? evidence.steps : (write.steps ?? bareSteps(write, evidence.steps));
+  const { faultMs, watchedMs, steps: events } = evidence;
   const calls = events.filter((step) => step.type === 'call');
   // The evidence shows a call that the fault held back as it was when the fault ended.
   const lastSeenMs = ({ atMs, endMs }: Call): number =>
     endMs ?? (fault === 'hung' && atMs < faultMs ? faultMs : watchedMs);
-  // Under `cut`, a proof has the callee's view, in which a served call has its own outcome.
+  // Under `cut`, a stored result of the audit has the callee's view, in which a served call has its own outcome.
   const isCalleeView = (call: Call): boolean =>
-    write !== undefined && fault === 'cut' && call.from === edge.from && call.to !== OUTSIDE;
+    proof !== undefined && fault === 'cut' && call.from === edge.from && call.to !== OUTSIDE;
   const kill = fault === 'kill' ? events.find(({ type }) => type === 'exit') : undefined;
   // A process that was killed did not give up on its calls.
   const isAborted = ({ from, outcome }: Call): boolean =>
@@ -121,19 +109,9 @@ export function weaknessSequence(
   const hasEnded = faultMs < verdictMs && fault !== 'stop' && (fault !== 'kill' || faultMs > startMs);
   const onFault = { kind: 'note', lane: edge.to, tone: 'warning' } as const;
   const [label, title] = kill ? [TEXTS.kill, TEXTS.killed] : [TEXTS.fault, FAULT_STARTS[fault]];
-  const verdict: Step[] =
-    proof && write
-      ? storedSteps(write, proof, verdictMs + 2, t)
-      : [
-          {
-            kind: 'note',
-            lane: edge.from,
-            tone: 'error',
-            atMs: verdictMs,
-            label: t(TEXTS.weak),
-            title: translate(said),
-          },
-        ];
+  const verdict: Step[] = [
+    { kind: 'note', lane: edge.from, tone: 'error', atMs: verdictMs, label: t(TEXTS.weak), title: translate(said) },
+  ];
   const steps: Step[] = [
     { ...onFault, atMs: startMs, label: t(label), title: t(title, { to: edge.to }) },
     ...(hasEnded ? [{ ...onFault, atMs: faultMs, label: t(TEXTS.end), title: t(TEXTS.ended) }] : []),
@@ -141,72 +119,15 @@ export function weaknessSequence(
     ...verdict,
   ];
   const spans: Span[] = [
-    // The stores are counted after the fault.
-    { kind: 'fault', lanes: [edge.to], fromMs: startMs, toMs: hasEnded ? faultMs : write ? verdictMs + 1 : null },
+    { kind: 'fault', lanes: [edge.to], fromMs: startMs, toMs: hasEnded ? faultMs : null },
     ...calls.map(busySpan),
   ];
   return {
-    title: `${edgeText(edge)}: ${write ? `${proof?.request}, ${write.mark}` : translate(said)}`,
+    title: `${edgeText(edge)}: ${translate(said)}`,
     zeroMs: 0,
     lanes: lanesFor(edge, calls, steps),
     steps: needsNoFault(weakness) ? [...seen, ...verdict] : steps,
     spans: spans.filter(({ kind }) => kind !== 'fault' || !needsNoFault(weakness)),
-    legend: legendOf(t),
-  };
-}
-
-/**
- * One write in which `call` was cut, with what the services logged, and its `outcome`. Times count from the write's start.
- * Log texts can hold secrets, so a diagram with `texts` must not be written to a file.
- */
-export function cutSequence(
-  strip: WriteStrip,
-  call: StripCall,
-  outcome: string,
-  texts: LogTexts,
-  t: TranslateSequence,
-): Sequence {
-  const calls = call.steps.filter((step) => step.type === 'call');
-  const seen = [
-    ...inOrder(
-      calls.map((one) =>
-        callSteps(
-          one,
-          one.endMs ?? Math.max(one.atMs, strip.faultMs),
-          one.from === strip.from && one.to === strip.to,
-          t,
-        ),
-      ),
-    ),
-    ...call.steps.flatMap((step) => (step.type === 'call' ? [] : processStep(step, t))),
-    ...call.log.flatMap(({ key, service, atMs, source, code }): Step[] => {
-      const [title, reason] = [source, texts[key] ?? code].filter((part) => part !== undefined);
-      if (title === undefined) return [];
-      return [
-        { kind: 'note', lane: service, tone: 'warning', atMs, label: t(TEXTS.log), title, ...(reason && { reason }) },
-      ];
-    }),
-  ];
-  const times = seen.map(({ atMs }) => atMs);
-  const tone = call.result === 'unsafe' ? 'error' : call.result === 'harmless' ? 'success' : 'plain';
-  const steps: Step[] = [
-    ...seen,
-    {
-      kind: 'note',
-      lane: strip.from,
-      tone,
-      atMs: Math.max(...times) + 1,
-      when: '',
-      label: t(TEXTS.result),
-      title: outcome,
-    },
-  ];
-  return {
-    title: `${edgeText(strip)}: ${strip.request}, ${call.name}`,
-    zeroMs: Math.min(...times),
-    lanes: lanesFor(strip, calls, steps),
-    steps,
-    spans: calls.map(busySpan),
     legend: legendOf(t),
   };
 }
@@ -239,36 +160,6 @@ function lanesFor(edge: Pick<ServiceEdge, 'from' | 'to'>, calls: readonly Call[]
     ...steps.flatMap(lanesOf),
   ]);
   return [...ids].map((id) => ({ id, title: id, kind: id.startsWith('(') ? 'client' : 'node' }));
-}
-
-/** The steps of a write whose calls were not kept: its own request, and the signal and exit that `model` has. */
-function bareSteps({ atMs, endMs, status }: ProofWrite, model: readonly EvidenceStep[]): EvidenceStep[] {
-  const outcome = status === null ? 'reset' : status >= 500 ? 'error' : 'answered';
-  return model.flatMap((step): EvidenceStep[] => {
-    if (step.type !== 'call') return [step];
-    const { type, from, to, name } = step;
-    return from === OUTSIDE ? [{ type, from, to, name, atMs, endMs, outcome, ...(status !== null && { status }) }] : [];
-  });
-}
-
-/** A note for each destination, with how often it holds the write. */
-function storedSteps(write: ProofWrite, proof: Proof, atMs: number, t: TranslateSequence): Step[] {
-  const [, ...signs] = signsOf(write, proof);
-  return proof.destinations.map((destination, index): Step => {
-    const [sign = 'missing', count = 0] = [signs[index], write.stored[index]];
-    const state = sign === 'doubled' ? null : (write.states?.[index] ?? null);
-    const values = { place: placeKey(destination), mark: write.mark ?? '', count, state: state ?? '' };
-    return {
-      kind: 'note',
-      lane: destination.store,
-      tone: sign === 'stored' ? 'success' : 'error',
-      atMs,
-      when: t(proofTexts.counted),
-      label: t(proofTexts[sign]),
-      title: t(count === 0 ? proofTexts.lacks : state === null ? proofTexts.holds : proofTexts.stays, values),
-      ...(count !== destination.copies && { reason: t(proofTexts.expected, { count: destination.copies }) }),
-    };
-  });
 }
 
 /** The request, and how it ended or that it had not ended by `atMs`. */

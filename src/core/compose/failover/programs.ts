@@ -21,7 +21,7 @@ export const STORE_PROGRAMS: Record<StoreSystem, Program & { ports: number[] }> 
 
 const MYSQL = { product: 'MySQL or MariaDB', pattern: programPattern('mysqld|mariadbd'), ports: [3306] };
 
-/** The server programs whose data the audit can read. */
+/** The server programs whose data Orrery can track. */
 export const READABLE_PROGRAMS: Record<ReadableSystem, Program & { ports: number[] }> = {
   postgres: STORE_PROGRAMS.postgres,
   mysql: MYSQL,
@@ -41,15 +41,21 @@ const UNSUPPORTED_PROGRAMS: Program[] = [
   { product: 'Consul', pattern: programPattern('consul') },
 ];
 
-/** Stores that may hold a write, and for which the audit has no reader. */
+/** Stores that may hold a write, and for which Orrery has no tracker. */
 const UNREADABLE_PROGRAMS: Program[] = [
   { product: 'ClickHouse', pattern: programPattern('clickhouse(-server)?') },
-  { product: 'MinIO', pattern: programPattern('minio') },
   { product: 'Dragonfly', pattern: programPattern('dragonfly') },
   { product: 'KeyDB', pattern: programPattern('keydb-server') },
   { product: 'SQL Server', pattern: programPattern('sqlservr') },
-  { product: 'Elasticsearch or OpenSearch', pattern: /\borg\.(elastic|open)search\.bootstrap\b/ },
+  { product: 'Oracle Database', pattern: /^(?:ora|xe|db)_pmon_/ },
+  { product: 'Neo4j', pattern: /\borg\.neo4j\.server\./ },
   ...UNSUPPORTED_PROGRAMS.filter(({ product }) => product === 'CockroachDB' || product === 'Cassandra'),
+];
+
+/** Object stores and search indexes. Their served calls are counted, as those of any other service are. */
+const COUNTED_PROGRAMS: Program[] = [
+  { product: 'an object store or a search index', pattern: programPattern('minio|weed|meilisearch|typesense-server') },
+  { product: 'Elasticsearch or OpenSearch', pattern: /\borg\.(elastic|open)search\.bootstrap\b/ },
 ];
 
 const POSTGRES_MANAGERS: Program[] = [
@@ -88,6 +94,12 @@ export const unsupportedProductIn = (processes: readonly string[]): string | nul
 
 export const unreadableProductIn = (processes: readonly string[]): string | null =>
   UNREADABLE_PROGRAMS.find((program) => runs(processes, program))?.product ?? null;
+
+/** Whether it is a server whose files are no outcome of a write, and must not be restored while it runs. */
+export const keepsOwnFiles = (processes: readonly string[]): boolean =>
+  [...Object.values(STORE_PROGRAMS), ...UNSUPPORTED_PROGRAMS, ...UNREADABLE_PROGRAMS, ...COUNTED_PROGRAMS].some(
+    (program) => runs(processes, program),
+  );
 
 export const postgresManagerIn = (processes: readonly string[]): string | null =>
   POSTGRES_MANAGERS.find((program) => runs(processes, program))?.product ?? null;

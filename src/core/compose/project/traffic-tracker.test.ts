@@ -260,6 +260,8 @@ test('a request counts once, even if its socket opened during an earlier report'
     return connectionsOf(after(...reports), counts.length)[0]?.requests;
   };
   expect(totalOf({ opened: 1 }, { requests: 1, open: 0 })).toBe(1);
+  // The socket table was read before it opened.
+  expect(totalOf({ opened: 1, open: 0 }, { requests: 1, open: 0 })).toBe(1);
   expect(totalOf({ opened: 1 }, {}, { requests: 3 }, { requests: 1 })).toBe(4);
   expect(totalOf({ opened: 1 }, { opened: 1, requests: 1 }, { requests: 1 })).toBe(2);
   // A socket that closes unused, as a TCP health check does, is a request of its own.

@@ -79,8 +79,9 @@ const failuresOf = ({ errors, refused, reset }: TapFlow) => errors + refused + r
 const requestsOf = ({ requests, opened, refused, pushed }: TapFlow, unusedSockets: number) =>
   Math.max(requests - Math.min(unusedSockets, requests - pushed), opened) + refused;
 
+/** `open` comes from the last scan of the socket table, which may lack the sockets that this report has opened. */
 const unusedSocketsAfter = ({ requests, opened, open }: TapFlow, unusedSockets: number): number =>
-  Math.min(open, Math.max(0, unusedSockets + opened - requests));
+  Math.max(0, Math.min(open, unusedSockets) + opened - requests);
 
 const isCallerSilent = ({ opened, refused, requestBytes }: TapFlow): boolean => opened + refused + requestBytes === 0;
 

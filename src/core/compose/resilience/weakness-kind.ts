@@ -1,10 +1,9 @@
+/** The weak spots in what writes store, the most harmful first. Only experiments can show them. */
+export const DATA_KINDS = ['false-success', 'lost-work', 'repeated-write', 'race', 'partial-write'] as const;
+
 /** The names of the weak spots. Scripts use them. */
 export type WeaknessKind =
-  | 'false-success'
-  | 'repeated-write'
-  | 'lost-work'
-  | 'partial-write'
-  | 'race'
+  | (typeof DATA_KINDS)[number]
   | 'wrong-response'
   | 'caller-ends'
   | 'pool-leak'

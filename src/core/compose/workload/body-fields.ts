@@ -1,18 +1,16 @@
 /** Finds the text fields of a JSON, form, multipart or text body, so that one can change while all other bytes stay. Pure. */
 import { isKeyName } from '#protocol/store-reading.ts';
+import { argumentsIn } from './graphql-document.ts';
+import { jsonValuesIn, type JsonValue } from './json-values.ts';
 
 /** `value` is as the body has it, from `start` on. */
-export type BodyField = { name: string; value: string; start: number };
+export type BodyField = { name: string; value: string; start: number } & Partial<Pick<JsonValue, 'owners'>>;
 
 /** Begins the placeholder for a value from an earlier step. */
 export const CARRIED = '{carried-';
 
-const JSON_STRING = /"([^"\\]*(?:\\.[^"\\]*)*)"(?:(\s*:\s*")([^"\\]*(?:\\.[^"\\]*)*)")?/g;
 const FORM_PAIR = /(?<=^|&)([^&=]+)=([^&]*)/g;
 const PART_HEAD = /^\r\n(?:.+\r\n)*?content-disposition: *form-data; *name="?([^";\r]*)"?(.*)\r\n(?:.+\r\n)*\r\n/i;
-const GRAPHQL_ARGUMENT = /\b(\w+)\s*:\s*\\"([^"\\]*)(?=\\")/g;
-/** The arguments of a remote call, such as `["text"]`. */
-const FIRST_ELEMENT = /^\s*\[\s*"([^"\\]*(?:\\.[^"\\]*)*)(?=")/;
 const JSON_START = /^(?:\xef\xbb\xbf)?\s*(?:\{\s*["}]|\[\s*[[\]{"\d])/;
 /** A text file may have a few stray control characters. */
 const BINARY = /^(?:[\t-\r -\xff]*[^\t-\r -\xff]){4}|%PDF-/;
@@ -23,7 +21,7 @@ const XML_TEXT = /<([\w:-]+)(?:\s[^<>]*)?>([^<]+)(?=<\/\1>)/g;
 
 const boundaryOf = (contentType: string): string | undefined =>
   /^multipart\/form-data.*boundary="?([^";]+)/i.exec(contentType)?.[1];
-const shifted = (fields: BodyField[], by: number): BodyField[] =>
+const shifted = <Field extends BodyField>(fields: Field[], by: number): Field[] =>
   fields.map((field) => ({ ...field, start: field.start + by }));
 
 /** The fields that a pattern finds, whose groups are a name and, at the end of the match, a value. */
@@ -34,10 +32,10 @@ export const fieldsMatching = (text: string, pattern: RegExp): BodyField[] =>
     start: index + match.length - value.length,
   }));
 
-/** `body` is a byte string. Binary files and arrays of strings are left out. */
+/** `body` is a byte string. Binary files are left out. */
 export function fieldsOf(contentType: string, body: string): BodyField[] {
   const boundary = boundaryOf(contentType);
-  if (boundary !== undefined) return partsOf(body, `--${boundary}`);
+  if (boundary !== undefined) return partsOf(body, boundary).flatMap(partFields);
   if (JSON_START.test(body)) return jsonFields(body);
   if (!/x-www-form-urlencoded/i.test(contentType)) return fileFields('body', contentType, body);
   return fieldsMatching(body, FORM_PAIR).map((field) => ({
@@ -46,18 +44,35 @@ export function fieldsOf(contentType: string, body: string): BodyField[] {
   }));
 }
 
-function jsonFields(body: string): BodyField[] {
-  const named = [...body.matchAll(JSON_STRING)].flatMap(({ 1: name = '', 2: colon, 3: value = '', index }) => {
-    if (colon === undefined) return [];
-    const start = index + name.length + 2 + colon.length;
-    const inline = name === 'query' ? fieldsMatching(value, GRAPHQL_ARGUMENT) : [];
-    return [{ name, value, start }, ...shifted(inline, start)];
-  });
-  const [match, value = ''] = FIRST_ELEMENT.exec(body) ?? [];
-  return match === undefined ? named : [{ name: '[0]', value, start: match.length - value.length }, ...named];
+/** With the arguments that stand in a GraphQL document. */
+const withArguments = (json: string): JsonValue[] =>
+  (JSON_START.test(json) ? jsonValuesIn(json) : []).flatMap((one) =>
+    one.name === 'query' ? [one, ...shifted(argumentsIn(one.value), one.start)] : one,
+  );
+
+/** The strings, numbers and keywords of a JSON body, or of the JSON parts of a multipart body. */
+export function jsonValuesOf(contentType: string, body: string): JsonValue[] {
+  const boundary = boundaryOf(contentType);
+  if (boundary === undefined) return withArguments(body);
+  return partsOf(body, boundary).flatMap(({ value, start }) => shifted(withArguments(value), start));
 }
 
-function partsOf(body: string, delimiter: string): BodyField[] {
+/**
+ * Most arrays of strings select from fixed values, such as roles. So only the first item counts, of an array of free text or of
+ * the arguments of a remote call, such as `["text"]`.
+ */
+const jsonFields = (body: string): BodyField[] =>
+  withArguments(body).flatMap((one, position) => {
+    if (one.type !== 'string') return [];
+    if (one.index === undefined || (one.index === 0 && isFreeText(one))) return one;
+    return position === 0 && one.index === 0 && one.name === '' ? { ...one, name: '[0]' } : [];
+  });
+
+/** `head` has the part's headers, and precedes its value. */
+type Part = BodyField & { head: string; isFile: boolean };
+
+function partsOf(body: string, boundary: string): Part[] {
+  const delimiter = `--${boundary}`;
   let next = 0;
   return body.split(delimiter).flatMap((part) => {
     const start = next;
@@ -65,10 +80,14 @@ function partsOf(body: string, delimiter: string): BodyField[] {
     const [head, name = '', parameters = ''] = PART_HEAD.exec(part) ?? [];
     if (head === undefined) return [];
     const value = part.slice(head.length, -2);
-    if (!/filename/i.test(parameters)) return { name, value, start: start + head.length };
-    const fileName = fieldsMatching(head, /(filename)="([^".]+)/g);
-    return [...shifted(fileFields(name, head, value), start + head.length), ...shifted(fileName, start)];
+    return { name, value, start: start + head.length, head, isFile: /filename/i.test(parameters) };
   });
+}
+
+function partFields({ name, value, start, head, isFile }: Part): BodyField[] {
+  if (!isFile) return [{ name, value, start }];
+  const fileName = fieldsMatching(head, /(filename)="([^".]+)/g);
+  return [...shifted(fileFields(name, head, value), start), ...shifted(fileName, start - head.length)];
 }
 
 /** Where a text file can change and stay valid. `description` has its type or name. No field is named by the content. */
@@ -134,11 +153,11 @@ export function markableOf(fields: readonly BodyField[]): BodyField[] {
     .toSorted((a, b) => rankOf(a) - rankOf(b));
 }
 
-const FIRST_ITEM = /"([\w-]+)"\s*:\s*\[\s*"([^"\\]+)(?=")/g;
-
-/** The first text of each list in a JSON body, such as a tag, if it may take a mark. */
+/** The first text of each list in a JSON body, such as a tag, if it may take a mark and `fieldsOf` leaves it out. */
 export const listItemsOf = (body: string): BodyField[] =>
-  JSON_START.test(body) ? markableOf(fieldsMatching(body, FIRST_ITEM)) : [];
+  markableOf(
+    withArguments(body).filter((one) => one.type === 'string' && one.index === 0 && one.name && !isFreeText(one)),
+  );
 
 /** The fields must not overlap. */
 export const replaceFields = (text: string, fields: readonly BodyField[], by: (field: BodyField) => string): string =>

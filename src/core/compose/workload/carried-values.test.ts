@@ -19,6 +19,8 @@ test.each([
   [{ event: { id: 1 }, guest: { title: 'Dr', id: '1' } }, ['events', 'guests']],
   [{ data: { event: { connect: { id: 1 } } } }, ['events']],
   [{ eventIds: [7, 1] }, ['events']],
+  [{ eventIds: ['7', '1'] }, ['events']],
+  [{ note: 'eventId: 1, or later' }, []],
   [{ input: { id: 1 } }, ['guests']],
   [{ event: { seats: 1 }, sizes: [1] }, []],
 ])('%j names %j', (body, sources) => {

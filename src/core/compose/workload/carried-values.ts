@@ -1,6 +1,6 @@
 /** Finds the values in a request that came from earlier responses, and replaces them with placeholders. Pure. */
 import { CARRIED, fieldsMatching, replaceFields, type BodyField } from './body-fields.ts';
-import { fieldsIn, operationsOf, pathOf, type Captured, type Noted } from './learned-requests.ts';
+import { fieldsIn, jsonValuesSent, operationsOf, pathOf, type Captured, type Noted } from './learned-requests.ts';
 import { valueAt, valuesIn, type ResponseValue } from './response-values.ts';
 import { toByteString } from './shell-words.ts';
 
@@ -19,12 +19,6 @@ const UNRELATED_HEADER = /^(?:cookie|host|origin|referer|user-agent|if-none-matc
 const QUERY_PAIR = /[?&]([^&=]+)=([^&]*)/g;
 /** Rails names the format after the id, as in `/issues/7.json`. */
 const SEGMENT = /(?<=([^/]*))\/(\d+(?=\.[a-z]+$)|[^/]+)/g;
-export const NUMBER_FIELD = /\b(\w+)"?\s*:\s*(\d+)(?=\s*[,})])/g;
-/** Each entry of `"seatIds": [1, 2]`, under the name `seatId`. */
-const LISTED_NUMBER = /\b(?=\d)(?<="(\w+)s"\s*:\s*\[[\d\s,]{0,200})(\d+)(?=\s*[,\]])/g;
-/** The keys of the objects that have just begun, as in `"event": {"connect": {`. */
-const ENCLOSING_KEYS = /"(\w+)"\s*:[\s[]*\{(?:\s*"(\w+)"\s*:[\s[]*\{)?[^{}]*$/;
-const ENCLOSING_LENGTH_MAX = 200;
 
 const inUrl = (value: string): string => encodeURIComponent(value.toWellFormed());
 const inJson = (value: string): string => toByteString(JSON.stringify(value).slice(1, -1));
@@ -37,12 +31,7 @@ function encodingsIn(part: Part, text: string): Carried['encode'][] {
   return /^\s*[[{]/.test(text) ? [inJson, fromUrl, inUrl] : [inUrl, toByteString];
 }
 
-const known = new WeakMap<Captured, ResponseValue[]>();
-function offersOf(source: Noted): Offer[] {
-  const values = known.get(source.captured) ?? valuesIn(source.captured.response);
-  known.set(source.captured, values);
-  return values.map((value) => ({ ...value, source }));
-}
+const offersOf = (source: Noted): Offer[] => valuesIn(source.captured.response).map((value) => ({ ...value, source }));
 
 const nameOf = ({ path }: Offer): string => path.at(-1) ?? '';
 const textsOf = ({ target, headers, body }: Captured): string[] => [target, body, ...headers.map(([, value]) => value)];
@@ -70,10 +59,7 @@ export const hasCreated = ({ records }: Noted, value: string): boolean =>
   records?.created.some(({ id }) => id === value) === true;
 
 /** In `{"event": {"id": 1}}`, the enclosing key says whose id it is. */
-function namesOf({ name, start }: BodyField, text: string): string[] {
-  const before = /^_?id$/i.test(name) ? text.slice(Math.max(0, start - ENCLOSING_LENGTH_MAX), start) : '';
-  return [name, ...(ENCLOSING_KEYS.exec(before)?.slice(1).filter(Boolean) ?? [])];
-}
+const namesOf = ({ name, owners = [] }: BodyField): string[] => (/^_?id$/i.test(name) ? [name, ...owners] : [name]);
 
 /** Whether the request has stored the slot in a foreign key to a row of `source`, as an `author` is a row of `POST /users`. */
 const refersTo = ({ records }: Noted, slot: BodyField, source: Noted): boolean =>
@@ -104,20 +90,39 @@ function affinity(offer: Offer, slot: BodyField, isSegment: boolean, request: No
   return isOwnId && !isEcho && (isSegment || wanted.length === 0) ? 1 : 0;
 }
 
+/** Each item of `"seatIds": [1, 2]` or `["a", "b"]` has the name `seatId`. */
+function bodySlotsIn(request: Captured): BodyField[] {
+  const fields = fieldsIn(request);
+  const known = new Set(fields.map(({ start }) => start));
+  const others = jsonValuesSent(request).filter(
+    ({ type, value, start }) => !known.has(start) && (type === 'string' || /^\d+$/.test(value)),
+  );
+  return [
+    ...fields,
+    ...others.filter(({ index, type }) => index === undefined && type === 'number'),
+    ...others.flatMap((one) =>
+      one.index !== undefined && one.name.endsWith('s') ? { ...one, name: one.name.slice(0, -1), owners: [] } : [],
+    ),
+  ];
+}
+
 /** Where a request may name a record: in its path, its query and its body. */
 export const slotsIn = (request: Captured): Record<'segments' | 'query' | 'fields', BodyField[]> => ({
   segments: fieldsMatching(pathOf(request), SEGMENT),
   query: fieldsMatching(request.target, QUERY_PAIR),
-  fields: [
-    ...fieldsIn(request),
-    ...(/^\s*[[{]/.test(request.body) ? [NUMBER_FIELD, LISTED_NUMBER] : []).flatMap((pattern) =>
-      fieldsMatching(request.body, pattern),
-    ),
-  ],
+  fields: bodySlotsIn(request),
 });
 
-/** `earlier` are the requests before it, oldest first. Values are carried only from those that `mayRepeat`. */
-export function templateOf(request: Noted, earlier: readonly Noted[], mayRepeat: (one: Noted) => boolean): Template {
+/**
+ * `earlier` are the requests before it, oldest first. Values are carried only from those that `mayRepeat`. `isOwn` tells the ids in
+ * a read's response that cannot name existing data.
+ */
+export function templateOf(
+  request: Noted,
+  earlier: readonly Noted[],
+  mayRepeat: (one: Noted) => boolean,
+  isOwn: (offer: { source: Noted; value: string }) => boolean = () => false,
+): Template {
   const { captured } = request;
   const carried: Carried[] = [];
   const carry = ({ source, path }: Offer, encode: Carried['encode']): string => {
@@ -129,7 +134,7 @@ export function templateOf(request: Noted, earlier: readonly Noted[], mayRepeat:
   const offers = earlier
     .toReversed()
     .flatMap(offersOf)
-    .filter((offer) => mayCarry(offer, slots));
+    .filter((offer) => mayCarry(offer, slots) || isOwn(offer));
   // A request that sent a value only had it echoed.
   const isIssued = ({ source, value }: Offer): boolean =>
     !textsOf(source.captured).some((text) => text.includes(value));
@@ -151,7 +156,7 @@ export function templateOf(request: Noted, earlier: readonly Noted[], mayRepeat:
       text,
       [...fields, ...segments].filter(({ value }) => byValue.has(value)),
       (slot) => {
-        const names = namesOf(slot, text);
+        const names = namesOf(slot);
         const scoreOf = (offer: Offer): number =>
           Math.max(...names.map((name) => affinity(offer, { ...slot, name }, segments.includes(slot), request)));
         const [best] = (byValue.get(slot.value) ?? []).toSorted(

@@ -1,15 +1,14 @@
 /** Finds the fields by which requests to one route may choose between different code, as a payment's method does. Pure. */
-import { fieldsMatching, isFreeText, isIdField, isToken } from './body-fields.ts';
-import { fieldsIn, passwordsIn, type Captured } from './learned-requests.ts';
+import { isFreeText, isIdField, isToken } from './body-fields.ts';
+import { fieldsIn, literalsIn, passwordsIn, type Captured } from './learned-requests.ts';
 
 /** A field with more values may hold data, and a row for each would only take time. */
 const CHOICES_MAX = 3;
 const KEYWORD = /^(?:[a-z][a-z_.-]{1,29}|[A-Z][A-Z_]{1,29})$/;
-const FLAG = /"(\w+)"\s*:\s*(true|false|null)\b/g;
 
 function keywordsIn(captured: Captured): Map<string, string> {
   const secrets = passwordsIn(captured).map(({ name }) => name);
-  const fields = [...fieldsIn(captured), ...fieldsMatching(captured.body, FLAG)].filter(
+  const fields = [...fieldsIn(captured), ...literalsIn(captured, 'keyword')].filter(
     (field) => !isFreeText(field) && !isIdField(field.name) && !isToken(field.name) && !secrets.includes(field.name),
   );
   return new Map(fields.flatMap(({ name, value }) => (KEYWORD.test(value) ? [[name, value]] : [])));

@@ -2,11 +2,11 @@
 import { isKeyName } from '#protocol/store-reading.ts';
 import { isToken, replaceFields, type BodyField } from './body-fields.ts';
 import { parseJson } from './json-text.ts';
-import { fieldsIn, isAuthenticated, type Captured } from './learned-requests.ts';
+import type { JsonValue } from './json-values.ts';
+import { fieldsIn, isAuthenticated, jsonValuesSent, type Captured } from './learned-requests.ts';
 
 const IDENTITY_HEADER = /idempotency|signature|hmac|delivery|(?:webhook|event|svix)-id/i;
 const [IDEMPOTENCY_FIELD, DELIVERY_FIELD] = [/^idempotency_?key$/i, /^(?:webhook|event|delivery)_?id$/i];
-const IDEMPOTENCY_ENTRY = /"idempotency_?key"\s*:\s*(?:"[^"]|[1-9])/i;
 /** Shorter ids and numbers more likely name a record, or a call in JSON-RPC. */
 const GENERATED_ID = /^(?=.*\d)(?=.*[a-z])[\w-]{12,}$/i;
 /** A smoke test may give a webhook a short one, such as `evt_1`. */
@@ -58,10 +58,13 @@ function namingIdsIn(request: Captured, earlier: readonly Captured[]): string[] 
   return own.length === 0 && RECEIVER_PATH.test(target) ? newRecordsIn(request, earlier) : own;
 }
 
+const isIdempotencyKey = ({ type, name, value }: JsonValue): boolean =>
+  IDEMPOTENCY_FIELD.test(name) && (type === 'string' ? value !== '' : Number(value) > 0);
+
 /** GraphQL and other RPC interfaces nest their arguments, so an idempotency key may be anywhere in the body. */
 export const hasOwnIdentity = (request: Captured, earlier: readonly Captured[]): boolean =>
   request.headers.some(([name]) => isIdentityHeader(name)) ||
-  IDEMPOTENCY_ENTRY.test(request.body) ||
+  jsonValuesSent(request).some(isIdempotencyKey) ||
   namingIdsIn(request, earlier).length > 0;
 
 const UNIX_TIME = /\b[12]\d{9}(?:\d{3})?\b/;

@@ -1,14 +1,25 @@
 /** A form may get the same status, or the same redirect, after a success and after a failure. Only its message differs. Pure. */
+import { descendantsOf, linesOfPage, parseHtml, textsIn } from './html-page.ts';
 
-/** Texts, attributes, and the strings of embedded JSON. A word with a digit may be a time, an id or a token. */
+/** Splits at the strings and the markup that a script or JSON embeds. A word with a digit may be a time, an id or a token. */
 export const piecesOf = (text: string): string[] =>
-  text.split(/[<>"&\n]/).map((piece) => piece.trim().replaceAll(/\S+/g, (word) => (/\d/.test(word) ? '0' : word)));
+  text.split(/[<>"\n]/).map((piece) => piece.trim().replaceAll(/\S+/g, (word) => (/\d/.test(word) ? '0' : word)));
 
 /** A form that is shown again keeps its input, which is no message. */
-const MARKUP = /<(script|style|textarea)\b.*?(?:<\/\1|$)[^>]*|<[^<>]*>/gis;
+const NO_MESSAGE = ['script', 'style', 'textarea'];
 
 const sentencesOf = (page: string): string[] =>
-  piecesOf(page.replaceAll(MARKUP, '\n').replaceAll(/(?<=[.!]) /g, '\n')).filter((text) => /\p{L}/u.test(text));
+  linesOfPage(page, NO_MESSAGE)
+    .flatMap((line) => line.split(/(?<=[.!]) /))
+    .flatMap(piecesOf)
+    .filter((text) => /\p{L}/u.test(text));
+
+/** A script may show the message, which then stands in its code or in an attribute. */
+function piecesOfPage(page: string): string[] {
+  const nodes = descendantsOf(parseHtml(page));
+  const attributes = nodes.flatMap((node) => ('attrs' in node ? node.attrs.map(({ value }) => value) : []));
+  return [...textsIn(nodes), ...attributes].flatMap(piecesOf).filter(Boolean);
+}
 
 /** For a form that responds with a page: the sentences that none of the `others` has. */
 export function pageMessageOf(page: string, others: readonly string[]): string[] {
@@ -18,11 +29,11 @@ export function pageMessageOf(page: string, others: readonly string[]): string[]
 
 /** For a form that redirects: what its `page` shows, and no longer does when it is loaded `again`. The message may also be in the query of its `location`. */
 export function flashMessageOf(location: string, page: string, again: string): string[] {
-  const lasting = new Set(piecesOf(again));
+  const lasting = new Set(piecesOfPage(again));
   const query = [...(URL.parse(location, 'http://host')?.searchParams ?? [])].flatMap((pair) =>
     piecesOf(pair.join(' ')),
   );
-  return [...new Set([...query, ...piecesOf(page).filter((piece) => !lasting.has(piece))])];
+  return [...new Set([...query, ...piecesOfPage(page).filter((piece) => !lasting.has(piece))])];
 }
 
 /** "Order undefined placed" still claims the success of "Order 17 placed", and so does "Order placed". */

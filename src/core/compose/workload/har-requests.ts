@@ -45,7 +45,7 @@ const STATIC_PATH = /\.(?:m?js|css|map|png|jpe?g|gif|svg|webp|avif|ico|woff2?|tt
 const PRIVATE_NAME = /^[^.]+$|\.(?:test|local|internal|example|lan|home\.arpa)$/;
 /** The start of a GraphQL document, after any comments. */
 const GRAPHQL_START = /^(?:\s|#[^\n]*\n)*(?:query\b|\{|fragment\s+\w+\s+on\b)/;
-const graphQlOperation = z.object({ query: z.string() });
+const graphQlOperation = z.object({ query: z.string(), operationName: z.unknown().optional() });
 const graphQlBatch = z.union([
   graphQlOperation.transform((operation) => [operation]),
   z.array(graphQlOperation).min(1),
@@ -131,12 +131,17 @@ function reasonToSkip({ request, response, serverIPAddress }: HarEntry, mayBePro
   return request.url.length > REQUEST_LIMITS.addressLength ? 'excess' : null;
 }
 
+/** The GraphQL call in a request body, or those of a batch; undefined for any other body. */
+export const graphQlCallsIn = (body: string): z.output<typeof graphQlBatch> | undefined =>
+  graphQlBatch.safeParse(parseJson(body)).data;
+
 /**
- * Returns the GraphQL query in a request body, or those of a batch; null for a mutation or any other body. GraphQL clients send reads with
- * POST, so the method alone does not identify a read.
+ * Returns the GraphQL query in a request body, or those of a batch; null if it mentions a mutation, or for any other body. GraphQL
+ * clients send reads with POST, so the method alone does not identify a read. The window, which has no GraphQL parser, decides
+ * this too; `runsOnlyQueries` is the exact test.
  */
 export function graphQlQuery(body: string | undefined): string | null {
-  const queries = graphQlBatch.safeParse(parseJson(body ?? '')).data?.map(({ query }) => query);
+  const queries = graphQlCallsIn(body ?? '')?.map(({ query }) => query);
   return queries?.every(isGraphQlRead) ? queries.join('\n') : null;
 }
 

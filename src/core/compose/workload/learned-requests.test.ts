@@ -1,15 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { captured, FORM, noted, responseOf } from './captured.testing.ts';
-import {
-  expiryOf,
-  kindOf,
-  markingsOf,
-  methodOf,
-  rejectionOf,
-  specOf,
-  withCredentialsOf,
-  lookupsOf,
-} from './learned-requests.ts';
+import { expiryOf, kindOf, markingsOf, methodOf, rejectionOf, specOf, withCredentialsOf } from './learned-requests.ts';
 import { isWrite, withMark } from './marked-request.ts';
 
 test.each([
@@ -176,12 +167,6 @@ test('a GraphQL result of another type is a rejection', () => {
   const original = noted('POST /graphql', paid({ id: 1 }));
   const results = [{ id: 2 }, { errorCode: 'NO_ORDER' }, {}];
   expect(results.map((one) => rejectionOf(original, responseOf(paid(one)), false))).toEqual([null, 'body', 'body']);
-});
-
-test('a later read with the marked value in its address looks a copy up', () => {
-  const write = noted('POST /buy', { body: 'name=Ann+Lee' });
-  const history = [write, noted('GET /'), noted('GET /bookings?name=Ann%20Lee')];
-  expect(lookupsOf(history, write, ['name'])).toMatchObject([{ spec: { address: 'web:80/bookings?name={value}' } }]);
 });
 
 test('a form that deletes is named as a DELETE', () => {

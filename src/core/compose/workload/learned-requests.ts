@@ -1,9 +1,10 @@
 /** Decides which captured requests can be repeated, and how a learned write is marked. Pure. */
+import { z } from 'zod';
 import type { TapExchange } from '#protocol/tap.ts';
 import { isLoginLocation, staysInSection } from '../resilience/facts/preflight.ts';
 import { compareResponse, isThrottled, type HttpResponse } from '../resilience/recording/response-classifier.ts';
 import { shapeOf } from '../resilience/recording/response-shape.ts';
-import { operationNames } from './graphql-operation.ts';
+import { operationNames, runsOnlyQueries } from './graphql-operation.ts';
 import {
   CARRIED,
   fieldsOf,
@@ -11,14 +12,17 @@ import {
   isMailAddress,
   isPath,
   isToken,
+  jsonValuesOf,
   withoutRecipients,
   markableOf,
   withPlaceholders,
   type BodyField,
 } from './body-fields.ts';
-import { graphQlQuery, isLogout, isStatic } from './har-requests.ts';
+import { isLogout, isStatic } from './har-requests.ts';
+import { parseJson } from './json-text.ts';
+import type { JsonValue } from './json-values.ts';
 import {
-  bodyOf,
+  learnedBodyOf,
   hasCredentials,
   repeatableHeaders,
   REQUEST_LIMITS,
@@ -71,6 +75,11 @@ export const headerOf = ({ headers }: Captured, wanted: string): string =>
   headers.find(([name]) => name.toLowerCase() === wanted)?.[1] ?? '';
 export const fieldsIn = (exchange: Captured): BodyField[] =>
   fieldsOf(headerOf(exchange, 'content-type'), exchange.body);
+export const jsonValuesSent = (exchange: Captured): JsonValue[] =>
+  jsonValuesOf(headerOf(exchange, 'content-type'), exchange.body);
+/** The JSON numbers, or keywords, that have a name of their own. */
+export const literalsIn = (exchange: Captured, type: 'number' | 'keyword'): BodyField[] =>
+  jsonValuesSent(exchange).filter((one) => one.type === type && one.index === undefined);
 export const pathOf = ({ target }: Captured): string => target.replace(/\?.*/, '');
 
 /** The method that the application acts on. A form can only POST, and names another in a field or a header. */
@@ -134,7 +143,7 @@ export function isSignUp(exchange: Captured): boolean {
 }
 
 export const isReadRequest = ({ method, body }: Captured): boolean =>
-  method === 'GET' || method === 'HEAD' || (method === 'POST' && graphQlQuery(body) !== null);
+  method === 'GET' || method === 'HEAD' || (method === 'POST' && runsOnlyQueries(body));
 
 export const hasRecipient = (exchange: Captured): boolean =>
   [exchange.target, exchange.body].some((text) => withoutRecipients(text, headerOf(exchange, 'content-type')) !== text);
@@ -190,7 +199,7 @@ export function specOf(
     method,
     address: `${node}:${port}${fromByteString(safe(target))}`,
     headers: repeatableHeaders(headers),
-    ...bodyOf(body === '' ? null : safe(withPlaceholders(body, marked))),
+    ...learnedBodyOf(body === '' ? null : safe(withPlaceholders(body, marked))),
     source: isRead ? 'har' : 'curl',
     sign,
   };
@@ -212,13 +221,15 @@ export const withCredentialsOf = (spec: RequestSpec, later: Captured | undefined
         credentialsOf(later).filter(([name]) => !String(spec.headers[name]).includes(CARRIED)),
       );
 
+const expiringToken = z.object({ exp: z.number() });
+
 /** When the first JSON Web Token in the requests' headers expires; Infinity if they have none. */
 export function expiryOf(specs: readonly RequestSpec[]): number {
   const values = specs.flatMap(({ headers }) => Object.values(headers).flat()).join(' ');
   const claims = [...values.matchAll(/\beyJ[\w-]+\.(eyJ[\w-]+)\./g)].map(([, payload = '']) =>
     payload.length % 4 === 1 ? '' : atob(payload.replaceAll('-', '+').replaceAll('_', '/')),
   );
-  return Math.min(...claims.map((text) => Number(/"exp": *(\d+)/.exec(text)?.[1] ?? Infinity) * 1_000));
+  return Math.min(...claims.map((text) => (expiringToken.safeParse(parseJson(text)).data?.exp ?? Infinity) * 1_000));
 }
 
 /** Equal for a title and its slug. */
@@ -259,22 +270,6 @@ export const fieldsNamed = (exchange: Captured, names: readonly string[]): BodyF
   [...markableOf(fieldsIn(exchange)), ...fieldsIn(exchange).filter(isPath)].filter(
     ({ name }, index, all) => names.includes(name) && all.findIndex((one) => one.name === name) === index,
   );
-
-/** The reads after a write that had the value of one of these fields in their address, with `{value}` in its place. */
-export function lookupsOf(history: readonly Noted[], write: Noted, names: readonly string[]) {
-  const decoded = (text: string): string => new URLSearchParams(`v=${fromByteString(text)}`).get('v') ?? '';
-  const values = fieldsNamed(write.captured, names).map(({ value }) => decoded(value));
-  const withPlaceholder = (value: string): string =>
-    values.includes(decoded(value)) ? withPlaceholders(value, [{ name: '', value, start: 0 }]) : value;
-  return history
-    .slice(history.indexOf(write) + 1)
-    .flatMap(({ kind, captured }) => {
-      const target = captured.target.replaceAll(/(?<=[/=])[^/?&=]+/g, withPlaceholder);
-      if (kind !== 'read' || target === captured.target) return [];
-      return { spec: specOf({ kind, captured: { ...captured, target } }), node: captured.node, port: captured.port };
-    })
-    .slice(0, FIELDS_TRIED);
-}
 
 export type Rejection =
   | 'no-response'

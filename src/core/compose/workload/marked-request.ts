@@ -1,14 +1,13 @@
 /** Puts a mark into a request wherever the user wrote `{value}`, and says which requests write. Pure. */
 import { inEnglish, type Text, type Translate } from '../../shared/texts.ts';
-import { bodyOf, splitAddress, type RequestSpec } from '../../shared/input/request-spec.ts';
-import { operationNames } from './graphql-operation.ts';
+import { learnedBodyOf, splitAddress, type RequestSpec } from '../../shared/input/request-spec.ts';
 import { graphQlQuery } from './har-requests.ts';
 import { fromByteString, toByteString } from './shell-words.ts';
 
 /** Also as curl's `--data-urlencode` and a browser's address bar encode it. */
 const PLACEHOLDER = /(?:\{|%7B)value(?:\}|%7D)/gi;
 
-const bytesOf = ({ body, bodyEncoding }: RequestSpec): string | null =>
+export const bytesOf = ({ body, bodyEncoding }: RequestSpec): string | null =>
   body === null ? null : bodyEncoding === 'base64' ? atob(body) : toByteString(body);
 
 const hasMarkedContent = (request: RequestSpec): boolean =>
@@ -28,10 +27,6 @@ export const isWrite = (request: RequestSpec): boolean =>
     (!/^(?:GET|HEAD|OPTIONS|TRACE|QUERY|SEARCH|REPORT|PROPFIND)$/.test(request.method) &&
       graphQlQuery(bytesOf(request) ?? '') === null));
 
-/** The name of its action or GraphQL operation, if it has one. */
-export const operationOf = (request: RequestSpec): string | undefined =>
-  request.action ?? operationNames('', bytesOf(request) ?? '')[0];
-
 /** A header may hold the mark too, as an idempotency key does. */
 export function withMark(request: RequestSpec, mark: string): RequestSpec {
   const fill = (text: string): string => text.replaceAll(PLACEHOLDER, mark);
@@ -43,7 +38,7 @@ export function withMark(request: RequestSpec, mark: string): RequestSpec {
     ...request,
     address: fill(request.address),
     headers: Object.fromEntries(headers),
-    ...(bytes !== null && bytes.search(PLACEHOLDER) !== -1 && bodyOf(fill(bytes))),
+    ...(bytes !== null && bytes.search(PLACEHOLDER) !== -1 && learnedBodyOf(fill(bytes))),
   };
 }
 

@@ -2,6 +2,7 @@
 import { isKeyName } from '#protocol/store-reading.ts';
 import { isIdField, replaceFields, type BodyField } from './body-fields.ts';
 import { DISTINCTIVE, slotsIn } from './carried-values.ts';
+import { attributeOf, descendantsOf, elementsIn, parseHtml } from './html-page.ts';
 import { parseJson } from './json-text.ts';
 import type { Captured } from './learned-requests.ts';
 
@@ -30,15 +31,12 @@ function listsIn(value: unknown, depth = 0): Choices[] {
 
 /** Only ids count, because another word is only another setting. */
 const menusIn = (page: string): Choices[] =>
-  page
-    .split(/<select\b/i)
-    .slice(1)
-    .map((menu) => ({
-      name: /^[^>]*\sname=["']?([^"'\s>]+)/i.exec(menu)?.[1] ?? '',
-      values: [...menu.matchAll(/<option\b[^<>]*\svalue=["']?([\w-]+)["'\s>]/gi)]
-        .map(([, value = '']) => value)
-        .filter((value) => /^(?=.*\d)[\da-f-]+$/i.test(value) || DISTINCTIVE.test(value)),
-    }));
+  elementsIn(/<select/i.test(page) ? descendantsOf(parseHtml(page)) : [], 'select').map((menu) => ({
+    name: attributeOf(menu, 'name') ?? '',
+    values: elementsIn(descendantsOf(menu), 'option')
+      .flatMap((option) => attributeOf(option, 'value') ?? [])
+      .filter((value) => /^(?=.*\d)[\da-f-]+$/i.test(value) || DISTINCTIVE.test(value)),
+  }));
 
 /** Neighbours in a list often belong together, so its far end is tried too. */
 function alternativesOf({ name, value }: BodyField, isId: boolean, lists: readonly Choices[]): string[] {

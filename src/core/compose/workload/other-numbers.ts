@@ -1,8 +1,7 @@
 /** Gives a request another amount, such as another price. Pure. */
-import { fieldsMatching, isIdField, isToken, replaceFields } from './body-fields.ts';
-import { fieldsIn, type Captured } from './learned-requests.ts';
+import { isIdField, isToken, replaceFields } from './body-fields.ts';
+import { fieldsIn, literalsIn, type Captured } from './learned-requests.ts';
 
-const JSON_NUMBER = /"([\w-]+)"\s*:\s*(-?[\d.]+)(?=\s*[,}])/g;
 const NUMBER = /^-?\d+(?:(?:[.,]|%2C)\d+)*$/i;
 
 /** Downwards, but not to zero, so that a rating or a quantity stays in its range. */
@@ -10,7 +9,7 @@ const neighbourOf = (digit: string): string => String(Number(digit) + (Number(di
 
 /** One request for each number in the body that names no record. Only the last digit changes, so its format stays. */
 export const otherNumbers = (request: Captured): Captured[] =>
-  [...fieldsIn(request), ...fieldsMatching(request.body, JSON_NUMBER)]
+  [...fieldsIn(request), ...literalsIn(request, 'number')]
     .filter(({ name, value }) => NUMBER.test(value) && !isIdField(name) && !isToken(name))
     .map((field) => ({
       ...request,

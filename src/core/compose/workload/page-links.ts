@@ -1,11 +1,11 @@
 /** Reads the links of a page, and writes them as requests that the user can choose from. Pure. */
-import { defaultTreeAdapter, parse, type DefaultTreeAdapterTypes as Html } from 'parse5';
+import type { DefaultTreeAdapterTypes as Html } from 'parse5';
 import { isPage, targetOnPort } from './found-requests.ts';
+import { attributeOf, descendantsOf, elementsIn, parseHtml, textsIn } from './html-page.ts';
 
 export type PageLink = { url: URL; text: string };
 
-/** The parser's time grows with the square of the nesting depth, so a page is read only up to this depth. */
-const DEPTH_MAX = 256;
+const NOT_SHOWN = ['script', 'style', 'template', 'noscript'];
 const TEXT_MAX = 60;
 const PATH_MAX = 200;
 /** Frameworks send these links with another method than GET. */
@@ -13,11 +13,14 @@ const OTHER_METHOD = /^(?:data-(?:turbo-)?method|hx-(?:post|put|patch|delete))$/
 
 /** The links to other pages on the same port. The first link of each kind comes before the others. */
 export function linksIn(html: string, page: URL): PageLink[] {
-  const elements = descendantsOf(parseHtml(html)).filter((node) => defaultTreeAdapter.isElementNode(node));
-  const baseHref = elements.map((one) => one.tagName === 'base' && attributeOf(one, 'href')).find(Boolean) || '';
+  const nodes = descendantsOf(parseHtml(html), NOT_SHOWN);
+  const baseHref =
+    elementsIn(nodes, 'base')
+      .map((one) => attributeOf(one, 'href'))
+      .find(Boolean) ?? '';
   const base = URL.parse(baseHref, page.href) ?? page;
   const links = new Map<string, PageLink>();
-  for (const anchor of elements.filter(({ tagName }) => tagName === 'a')) {
+  for (const anchor of elementsIn(nodes, 'a')) {
     const href = attributeOf(anchor, 'href');
     const url = href === undefined ? null : targetOnPort(URL.parse(href, base.href), page);
     if (url === null || anchor.attrs.some(({ name }) => OTHER_METHOD.test(name))) continue;
@@ -34,40 +37,10 @@ export function linksIn(html: string, page: URL): PageLink[] {
 const kindOf = ({ pathname, searchParams }: URL): string =>
   `${pathname.replace(/(?<=.\/)[^/]+\/?$/, '*').replaceAll(/\d+/g, '0')}?${[...searchParams.keys()].join()}`;
 
-function parseHtml(html: string): Html.Document {
-  const document = defaultTreeAdapter.createDocument();
-  let depth = 0;
-  const treeAdapter = {
-    ...defaultTreeAdapter,
-    createDocument: () => document,
-    onItemPush() {
-      if ((depth += 1) > DEPTH_MAX) throw new RangeError('nested too deeply');
-    },
-    onItemPop: () => void (depth -= 1),
-  };
-  try {
-    parse(html, { treeAdapter });
-  } catch (error) {
-    if (!(error instanceof RangeError)) throw error;
-  }
-  return document;
-}
-
-function descendantsOf(parent: Html.ParentNode, found: Html.ChildNode[] = []): Html.ChildNode[] {
-  for (const node of parent.childNodes) {
-    found.push(node);
-    if ('childNodes' in node && !['script', 'style'].includes(node.tagName)) descendantsOf(node, found);
-  }
-  return found;
-}
-
-const attributeOf = ({ attrs }: Html.Element, name: string): string | undefined =>
-  attrs.find((attribute) => attribute.name === name)?.value;
-
 /** The link's text, or else the description of its icon. One line, without control or formatting characters. */
 function labelOf(anchor: Html.Element): string {
-  const nodes = [anchor, ...descendantsOf(anchor)];
-  const text = nodes.map((node) => (defaultTreeAdapter.isTextNode(node) ? node.value : '')).join(' ');
+  const nodes = [anchor, ...descendantsOf(anchor, NOT_SHOWN)];
+  const text = textsIn(nodes).join(' ');
   const descriptions = nodes.flatMap((node) =>
     'attrs' in node ? ['aria-label', 'title', 'alt'].flatMap((name) => attributeOf(node, name) ?? []) : [],
   );

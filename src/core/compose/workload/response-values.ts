@@ -1,11 +1,12 @@
 /** Finds the values of a response that a later request may send back. Pure. */
 import type { HttpResponse } from '../resilience/recording/response-classifier.ts';
+import { cookiesOf } from './cookies.ts';
+import { attributeOf, descendantsOf, elementsIn, parseHtml } from './html-page.ts';
 
 const VALUES_MAX = 500;
 const VALUE_LENGTH_MAX = 8_000;
 const DEPTH_MAX = 8;
 const CARRYING_HEADER = /token|session|nonce|[cx]srf|key$|id$|^etag$|^authorization$/;
-const TAG = /<(?:input|meta)\b[^<>]*>/gi;
 const SCRIPT_TOKEN = /\b([\w-]{0,20}(?:csrf|nonce|token)[\w-]{0,20})["']?\s*[:=]\s*["']([^"'\s]+)["']/gi;
 
 /**
@@ -13,13 +14,6 @@ const SCRIPT_TOKEN = /\b([\w-]{0,20}(?:csrf|nonce|token)[\w-]{0,20})["']?\s*[:=]
  * its position for a name.
  */
 export type ResponseValue = { path: string[]; value: string; isLink?: true };
-
-/** The cookies that a response sets. One that it deletes is empty. */
-export const cookiesOf = ({ headers }: HttpResponse): [name: string, value: string][] =>
-  [headers['set-cookie'] ?? []].flat().map((line) => {
-    const [, name = '', value = ''] = /^\s*([^=;]*)=([^;]*)/.exec(line) ?? [];
-    return [name, /;\s*(?:max-age=(?:0|-)|expires=[^;]*1970)/i.test(line) ? '' : value];
-  });
 
 /** The cookies and tokens with which a response begins a session. */
 export const credentialsIn = (headers: HttpResponse['headers']): string[] =>
@@ -53,14 +47,14 @@ function linkValues(link: string, path: string[]): ResponseValue[] {
 }
 
 function pageValues(page: string): ResponseValue[] {
-  const attribute = (tag: string, name: string): string =>
-    (new RegExp(`\\s(?:${name})\\s*=\\s*(?:"([^"]*)"|'([^']*)'|([^\\s>]+))`, 'i').exec(tag)?.slice(1).join('') ?? '')
-      .replaceAll(/&#(x[\da-f]{1,4}|\d{1,4});/gi, (_, code: string) => String.fromCodePoint(Number(`0${code}`)))
-      .replaceAll('&quot;', '"')
-      .replaceAll('&amp;', '&');
-  const tags = (page.match(TAG) ?? []).filter((tag) => /^<meta/i.test(tag) || /^hidden$/i.test(attribute(tag, 'type')));
+  const tags = elementsIn(descendantsOf(parseHtml(page)), 'input', 'meta').filter(
+    (tag) => tag.tagName === 'meta' || attributeOf(tag, 'type')?.toLowerCase() === 'hidden',
+  );
   const named = [
-    ...tags.map((tag) => ({ name: attribute(tag, 'name'), value: attribute(tag, 'value|content') })),
+    ...tags.map((tag) => ({
+      name: attributeOf(tag, 'name') ?? '',
+      value: attributeOf(tag, 'value') ?? attributeOf(tag, 'content') ?? '',
+    })),
     ...[...page.matchAll(SCRIPT_TOKEN)].map(([, name = '', value = '']) => ({ name, value })),
   ];
   // Each form of a page may have a token of its own.
@@ -80,15 +74,20 @@ function bodyValues(body: string): ResponseValue[] {
   }
 }
 
+/** Every later request is compared with a response, and parsing a page takes milliseconds. */
+const parsed = new WeakMap<HttpResponse, ResponseValue[]>();
+
 export function valuesIn(response: HttpResponse): ResponseValue[] {
   const { headers, body } = response;
+  const inBody = parsed.get(response) ?? bodyValues(body ?? '');
+  parsed.set(response, inBody);
   return [
     ...Object.entries(headers).flatMap(([name, value]) =>
       CARRYING_HEADER.test(name) ? { path: ['header', name], value: String(value).replace(/^Bearer /i, '') } : [],
     ),
     ...cookiesOf(response).map(([name, value]) => ({ path: ['cookie', name], value })),
     ...linkValues(String(headers['location'] ?? ''), ['location']),
-    ...bodyValues(body ?? ''),
+    ...inBody,
   ]
     .filter(({ value }) => value !== '' && value.length <= VALUE_LENGTH_MAX)
     .slice(0, VALUES_MAX);

@@ -1,7 +1,7 @@
 /** Lets two records of one kind change places in a request, such as the two accounts of a transfer. Pure. */
 import { fieldsMatching, replaceFields, type BodyField } from './body-fields.ts';
-import { hasCreated, NUMBER_FIELD } from './carried-values.ts';
-import { fieldsIn, type Captured, type Noted } from './learned-requests.ts';
+import { hasCreated } from './carried-values.ts';
+import { fieldsIn, literalsIn, type Captured, type Noted } from './learned-requests.ts';
 import { valuesIn } from './response-values.ts';
 
 const OWN_ID = /^(?:_?id|uuid)$/i;
@@ -17,7 +17,7 @@ function idOf(step: Noted): string | undefined {
 export function swappedRecords(request: Captured, earlier: readonly Noted[]): Captured[] {
   const { target, body } = request;
   const inTarget = fieldsMatching(target, IN_TARGET);
-  const inBody = [...fieldsIn(request), ...fieldsMatching(body, NUMBER_FIELD)];
+  const inBody = [...fieldsIn(request), ...literalsIn(request, 'number')];
   const named = Map.groupBy([...inTarget, ...inBody], ({ value }) => value);
   const kinds = Map.groupBy(
     earlier.filter(({ kind }) => kind === 'write'),

@@ -1,4 +1,5 @@
 /** Tells apart the writes that share a method and a path, by what they do. Pure. */
+import { z } from 'zod';
 import { hashText } from '#algorithms/text-hash.ts';
 import { fieldsOf } from './body-fields.ts';
 import { operationNames } from './graphql-operation.ts';
@@ -38,6 +39,8 @@ function* objectsIn(value: unknown, path = '', depth = 0): Generator<[path: stri
   }
 }
 
+const livewireSnapshot = z.object({ memo: z.object({ name: z.string() }) });
+
 /** The methods of JSON-RPC and its relatives. Livewire's belong to the component that their snapshot names. */
 function methodsIn(json: unknown): string[] {
   const objects = [...objectsIn(json)].map(([, object]) => object);
@@ -48,7 +51,7 @@ function methodsIn(json: unknown): string[] {
   );
   const owners = objects.flatMap(({ snapshot, model }) =>
     typeof snapshot === 'string'
-      ? (/"memo":\{.*?"name":"([^"]+)"/.exec(snapshot)?.[1] ?? [])
+      ? (livewireSnapshot.safeParse(parseJson(snapshot)).data?.memo.name ?? [])
       : typeof model === 'string'
         ? model
         : [],

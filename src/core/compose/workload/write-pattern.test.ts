@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest';
-import { operationNames } from './graphql-operation.ts';
 import { isWritePattern, matchesWrite } from './write-pattern.ts';
 
 test.each([
@@ -29,15 +28,4 @@ test.each([
 
 test('a pattern names a method and a path, or an operation', () => {
   expect(['', 'POST', '/orders', 'POST orders'].filter(isWritePattern)).toEqual([]);
-});
-
-test.each([
-  [{ query: 'mutation Pay($a: In = {b: 1}) {\n  addPayment(a: $a) { id } }' }, ['Pay', 'addPayment']],
-  [{ query: '# {x}\nmutation { paid: addPayment(note: ") } {secret") { id } }' }, ['addPayment']],
-  [{ query: 'fragment F on Order { id } { orders { ...F } }' }, ['orders']],
-  [{ query: 'query A { a } mutation B { b }', operationName: 'B' }, ['B', 'b']],
-  [{ operationName: 'Pay', extensions: {} }, ['Pay']],
-  [{ query: 'lamps' }, []],
-])('names the operation of %j', (body, names) => {
-  expect(operationNames('application/json', JSON.stringify(body))).toEqual(names);
 });

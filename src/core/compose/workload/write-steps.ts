@@ -1,13 +1,20 @@
 /** Finds the earlier requests that a write depends on, and carries their fresh values into a copy of it. Pure. */
-import { bodyOf, type RequestSpec } from '../../shared/input/request-spec.ts';
+import { learnedBodyOf, type RequestSpec } from '../../shared/input/request-spec.ts';
 import type { HttpResponse } from '../resilience/recording/response-classifier.ts';
 import type { BodyField } from './body-fields.ts';
 import { templateOf, type Template } from './carried-values.ts';
+import {
+  cookiesOf,
+  headerLinesOf,
+  parseCookies,
+  receivedCookies,
+  withCookies,
+  type ReceivedCookie,
+} from './cookies.ts';
 import { renameIn } from './delivery-identity.ts';
 import { fieldsIn, headerOf, specOf, type Noted } from './learned-requests.ts';
 import { withMark } from './marked-request.ts';
-import { parseCookies, withCookies } from './redirect-page.ts';
-import { cookiesOf, valueAt, valuesIn, type ResponseValue } from './response-values.ts';
+import { valueAt, valuesIn } from './response-values.ts';
 import { fromByteString } from './shell-words.ts';
 
 const STEPS_MAX = 12;
@@ -52,7 +59,7 @@ const shapeOf = ({ label, captured }: Noted): string =>
   [label, captured.target, ...fieldsIn(captured).map(({ name }) => name)].join();
 
 /** The requests that began a session: they came without one of this request's cookies, and got it. */
-const cookieIssuers = (noted: Noted, earlier: readonly Noted[]): Noted[] =>
+export const cookieIssuers = (noted: Noted, earlier: readonly Noted[]): Noted[] =>
   [...cookiesSent(noted).keys()].flatMap(
     (cookie) =>
       earlier.findLast(
@@ -137,7 +144,7 @@ function mapTexts(
     ...request,
     address: edit(request.address, fromByteString),
     headers: Object.fromEntries(headers),
-    ...bodyOf(request.body === null ? null : edit(atob(request.body), String)),
+    ...learnedBodyOf(request.body === null ? null : edit(atob(request.body), String)),
   };
 }
 
@@ -147,37 +154,35 @@ export class ChainCopy {
   readonly #mark: string;
   /** By an id that the smoke test has chosen, this copy's. */
   readonly #renamed: ReadonlyMap<string, string>;
-  readonly #cookies = new Map<string, string>();
+  #cookies: ReceivedCookie[] = [];
   readonly #responses = new Map<Noted, HttpResponse>();
-  readonly #values = new Map<Noted, ResponseValue[]>();
 
   constructor(steps: readonly MarkedStep[], mark: string, renamed: ReadonlyMap<string, string> = new Map()) {
     [this.#steps, this.#mark, this.#renamed] = [steps, mark, renamed];
   }
 
   /** Returns false if the response lacks a value that a later step needs. */
-  receive({ noted, endsSession, isForeign }: Step, response: HttpResponse): boolean {
-    for (const [name, value] of isForeign ? [] : cookiesOf(response)) this.#cookies.set(name, value);
-    if (endsSession) this.#cookies.clear();
+  receive(step: MarkedStep, response: HttpResponse): boolean {
+    const { noted, endsSession, isForeign } = step;
+    if (!isForeign) this.#cookies.push(...receivedCookies(this.request(step), response, noted.captured.response));
+    if (endsSession) this.#cookies = [];
     const needed = this.#steps.flatMap(({ carried }) => carried).filter(({ source }) => source === noted);
     this.#responses.set(noted, response);
-    this.#values.delete(noted);
     return needed.every((one) => this.#valueOf(one) !== undefined);
   }
 
   /** A source that this copy has not repeated keeps its original value. */
   #valueOf({ source, path, encode }: Step['carried'][number]): string | undefined {
-    const values = this.#values.get(source) ?? valuesIn(this.#responses.get(source) ?? source.captured.response);
-    this.#values.set(source, values);
-    const found = valueAt(values, path);
+    const found = valueAt(valuesIn(this.#responses.get(source) ?? source.captured.response), path);
     return found && encode(found.value);
   }
 
   /** `request` with this copy's cookies and tokens, wherever it has those that `step` had in the smoke test. */
-  renew(step: Step, request: RequestSpec): RequestSpec {
+  renew(step: MarkedStep, request: RequestSpec): RequestSpec {
     const original = new ChainCopy([], '');
     const tokens = step.carried.map((one) => [original.#valueOf(one), this.#valueOf(one)]);
-    const cookies = [...cookiesSent(step.noted)].map(([name, value]) => [value, this.#cookies.get(name)]);
+    const renewed = parseCookies(headerLinesOf(this.request(step), 'cookie').join('; '));
+    const cookies = [...cookiesSent(step.noted)].map(([name, value]) => [value, renewed.get(name) ?? '']);
     return mapTexts(request, (text, convert) =>
       [...tokens, ...cookies].reduce(
         (all, [old = '', fresh = old]) =>
@@ -195,6 +200,6 @@ export class ChainCopy {
         renameIn(text, this.#renamed),
       ),
     );
-    return isForeign ? request : withCookies(request, [...this.#cookies]);
+    return isForeign ? request : withCookies(request, this.#cookies);
   }
 }

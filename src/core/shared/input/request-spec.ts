@@ -2,6 +2,7 @@
 import { PLAN_LIMITS, type HttpHeaders, type RequestBody } from '../load/load-plan.ts';
 import { headersOf } from '../load/plan-text.ts';
 import { throwUsageError } from './parse-values.ts';
+import { LEARNED_BODY_BYTES_MAX } from '#protocol/tap.ts';
 
 export type RequestSpec = RequestBody & {
   method: string;
@@ -66,12 +67,14 @@ export function withHeaders(request: RequestSpec, headers: readonly Header[]): R
 }
 
 /** Encodes a body that is given as a byte string. Throws `bad-usage` if it is too large. */
-export function bodyOf(bytes: string | null): RequestBody {
+export function bodyOf(bytes: string | null, bytesMax: number = PLAN_LIMITS.bodyBytesMax): RequestBody {
   if (bytes === null) return { body: null };
-  if (bytes.length > PLAN_LIMITS.bodyBytesMax)
-    throwUsageError(`a request body can be at most ${PLAN_LIMITS.bodyBytesMax / 1_048_576} MiB`);
+  if (bytes.length > bytesMax) throwUsageError(`a request body can be at most ${Math.floor(bytesMax / 1_048_576)} MiB`);
   return { body: btoa(bytes), bodyEncoding: 'base64' };
 }
+
+/** For a request that was captured, or is made from one. */
+export const learnedBodyOf = (bytes: string | null): RequestBody => bodyOf(bytes, LEARNED_BODY_BYTES_MAX);
 
 export type AddressParts = {
   scheme: string | null;

@@ -39,8 +39,8 @@ const project = z.strictObject({
 export const SERVICE_ADDRESS = /^([a-z0-9][\w.-]*):(\d{1,5})([/?].*)?$/i;
 
 /**
- * Builds the load target. `urlOf` resolves a service address; by default it returns a placeholder, because the
- * published port is known only once the project is open.
+ * Builds the load target. `urlOf` resolves every HTTP address; by default a service address gets a placeholder, because
+ * the published port is known only once the project is open.
  */
 export function targetOf(
   {
@@ -52,7 +52,7 @@ export function targetOf(
     work,
     good,
   }: Pick<ScenarioLoad, 'target' | 'method' | 'headers' | 'body' | 'bodyEncoding' | 'work' | 'good'>,
-  urlOf: (address: string) => string = (address) => `http://${address}`,
+  urlOf: (address: string) => string = (address) => (SERVICE_ADDRESS.test(address) ? `http://${address}` : address),
 ): LoadTarget {
   const http = {
     method: method.toUpperCase(),
@@ -61,7 +61,9 @@ export function targetOf(
     ...(bodyEncoding && { bodyEncoding }),
     ...(good && { good }),
   };
-  return parseTarget(SERVICE_ADDRESS.test(target) ? urlOf(target) : target, http, work ?? null);
+  if (SERVICE_ADDRESS.test(target)) return parseTarget(urlOf(target), http, work ?? null);
+  const given = parseTarget(target, http, work ?? null);
+  return given.kind === 'http' ? { ...given, url: urlOf(given.url) } : given;
 }
 
 const load = z

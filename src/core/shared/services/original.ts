@@ -17,6 +17,9 @@ export type ImageFacts = Launch & { id: string; layers: string };
 /** A container's place in a network. `settings` are what the engine needs to connect it again. */
 export type Endpoint = { network: string; address: string; settings: { Aliases: string[] } & Record<string, unknown> };
 
+/** A program that was started in a running container. */
+export type Exec = { command: string[]; user: string };
+
 export type OriginalContainer = Launch & {
   id: string;
   name: string;

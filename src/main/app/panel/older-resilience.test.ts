@@ -12,14 +12,14 @@ const folder = path.resolve(import.meta.dirname, '../../../../e2e/old-data');
 const home = mkdtempSync(path.join(os.tmpdir(), 'orrery-older-resilience-'));
 afterAll(() => rmSync(home, { recursive: true }));
 
-/** The kinds of weak spot that each release reported. */
+/** The kinds of weak spot that each release reported, apart from those that it found by counting writes. */
 const WEAK_SPOTS: Record<string, string[]> = {
   // An API that has no timeout, and exits at once on SIGTERM.
   c42178da: ['no-timeout', 'drops-requests'],
   // An API that inserts an order, and then with one retry a row of `print_jobs`.
-  '2c20a8f8': ['partial-write'],
+  '2c20a8f8': [],
   // examples/tickets, audited through `--read`.
-  '1a7a61bd': ['repeated-write', 'no-timeout'],
+  '1a7a61bd': ['no-timeout'],
   // examples/orders, in a sandbox.
   '1d895793': ['race', 'partial-write', 'misleading-status'],
 };
@@ -43,26 +43,47 @@ function baselineWithout(commit: string, kind: string): string {
   return file;
 }
 
+test('a recording fails until a baseline accepts each of its findings', async () => {
+  const file = path.join(home, 'accepted.json');
+  const run = (...args: string[]) =>
+    new RunningCommand(['resilience', '--replay', fileOf('1d895793', 'jsonl.gz'), ...args], fakePorts(home)).ended;
+  const { code, err } = await run();
+  const ids = [...err.matchAll(/\d is (\w{6})/g)].map(([, id = '']) => id);
+  expect([code, ids.length]).toEqual([1, 4]);
+  expect((await run('--baseline', file, '--accept', ids[0] ?? '')).code, 'without a reason').toBe(2);
+  const codes = [];
+  for (const id of ids) codes.push((await run('--baseline', file, '--accept', id, '--reason', 'known')).code);
+  expect([...codes, (await run('--baseline', file)).code]).toEqual([1, 1, 1, 0, 0]);
+});
+
 test('every recording has its weak spots listed', () => {
   const expected = Object.keys(WEAK_SPOTS).map((commit) => `${commit}.jsonl.gz`);
   expect(globSync('*.jsonl.gz', { cwd: folder }).sort()).toEqual(expected.sort());
 });
 
 describe.each(Object.entries(WEAK_SPOTS))('%s', (commit, kinds) => {
-  const isOutdated = commit !== '1d895793';
-
   test('its recording is no worse than its baseline, and nothing in it counts as fixed', async () => {
     expect(await replay(commit, fileOf(commit, 'baseline'))).toMatchObject({
       code: 0,
-      result: { baseline: { worse: [], notCompared: [], fixed: [], isOutdated } },
+      result: { baseline: { worse: [], notCompared: [], fixed: [], isOutdated: true } },
     });
   });
 
-  test.each(kinds)('its recording still shows %s, which only an outdated baseline may lack', async (kind) => {
+  test.each(kinds)('its recording still shows %s, which is new to a baseline that lacks it', async (kind) => {
     const naming: unknown = expect.arrayContaining([expect.stringContaining(kind)]);
-    expect(await replay(commit, baselineWithout(commit, kind))).toMatchObject(
-      isOutdated ? { code: 0, result: { baseline: { added: naming } } } : { code: 1, result: { worse: naming } },
-    );
+    expect(await replay(commit, baselineWithout(commit, kind))).toMatchObject({
+      code: 3,
+      result: { baseline: { notCompared: naming } },
+    });
+  });
+});
+
+test.each([
+  ['2c20a8f8', /failed writes (?:was|were) missing in \S+ print_jobs, but stored elsewhere/],
+  ['1a7a61bd', /stored more often than normal in web: GET \/bookings/],
+])('the counts of %s are plain results', async (commit, count) => {
+  expect(await replay(commit, fileOf(commit, 'baseline'))).toMatchObject({
+    result: { notes: expect.arrayContaining([expect.stringMatching(count)]) },
   });
 });
 

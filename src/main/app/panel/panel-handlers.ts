@@ -242,11 +242,11 @@ function projectHandlers({ projects, host }: PanelServices): HandlersOf<'project
     'projects.sources': ({ node }) => projects.required().sourceRoots(node),
     'projects.programs': ({ node }) => {
       const { session } = projects.required();
-      return describePrograms(session.docker, node, session.container(node).id);
+      return describePrograms(session.docker.processes, node, session.container(node).id);
     },
     async 'projects.workers'({ node }) {
       const { session } = projects.required();
-      return workersAmong(await session.docker.processes(node, session.container(node).id));
+      return workersAmong(await session.docker.processes.list(node, session.container(node).id));
     },
     async *'projects.requests'(_, signal) {
       for await (const { requests } of captures(signal)) yield requests;

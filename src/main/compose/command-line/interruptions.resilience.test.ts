@@ -22,10 +22,10 @@ const CASES = (['SIGINT', 'SIGHUP', 'SIGKILL'] as const).flatMap((signal) =>
 );
 
 test.for(CASES)('%s while %s', SLOW, async ([signal, stage, line]) => {
-  // A command that fails leads straight to the deletion.
+  // A command that fails without a request leads straight to the deletion.
   const command = {
     'the smoke test runs': `${project.smoke} endless`,
-    'the copy is deleted': `${project.smoke} && exit 1`,
+    'the copy is deleted': 'exit 1',
   }[stage];
   const workload = command === undefined ? ['--request', 'GET web:8000/notes'] : ['--learn-from', command];
   const { child, until, ended } = project.run(...workload, '--faults', 'refused');

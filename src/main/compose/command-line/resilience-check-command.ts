@@ -3,8 +3,8 @@ import { withoutCredentials, withoutHeaderSecret, GAP } from '#core/compose/resi
 import { isPrintable } from './resilience-requests.ts';
 
 type RunOptions = Partial<
-  Record<'request' | 'read' | 'header' | 'expect' | 'ignoreDestination', readonly string[]> &
-    Record<'learnFrom' | 'rate' | 'arrivalTimeout' | 'user' | 'password', string> &
+  Record<'app' | 'request' | 'read' | 'header' | 'expect' | 'ignoreDestination', readonly string[]> &
+    Record<'appPort' | 'learnFrom' | 'rate' | 'arrivalTimeout' | 'user' | 'password', string> &
     Record<'inPlace' | 'learn' | 'allowOutside' | 'blockOutside', boolean>
 >;
 
@@ -13,7 +13,7 @@ export type CheckCommand = { terminal: string; missing: string[]; file: string }
 
 /** A program, a script, a subcommand or a flag. Any other word of a command may be a password. */
 const HARMLESS_WORD =
-  /^(?:[\w./\\-]*\.(?:[cm]?[jt]s|sh|py|rb|php|go|ps1|cmd|json|ya?ml|hurl|http)|(?:\.|tests?|e2e|spec)\/[\w./-]*|--[a-z-]*|-[a-z]|https?:\/\/[\w.:-]+\/?|&&|run|exec|compose|playwright|cypress|pytest|rspec|(?:test|e2e|smoke)(?::[a-z\d-]+)?)$/;
+  /^(?:[\w./\\-]*\.(?:[cm]?[jt]s|sh|py|rb|php|go|ps1|cmd|json|ya?ml|hurl|http)|(?:\.|tests?|e2e|spec)\/[\w./-]*|--[a-z-]*|-[a-z]|https?:\/\/[\w.:-]+\/?|&&|run|exec|serve|server|runserver|worker|\{port\}|compose|playwright|cypress|pytest|rspec|(?:dev|start|test|e2e|smoke)(?::[a-z\d-]+)?)$/;
 
 function isHarmlessCommand(command: string): boolean {
   const [program = '', ...words] = command.trim().split(/\s+/);
@@ -49,6 +49,8 @@ export function commandFor(project: string, options: RunOptions, platform = proc
   const request = (value: string): string =>
     isPrintable(value) || value.startsWith('@') ? value : withoutCredentials(value, hide);
   add('orrery resilience', project);
+  add('--app', options.app, never, (command) => (isHarmlessCommand(command) ? command : hide('your --app command')));
+  add('--app-port', options.appPort);
   add('--request', options.request, isPrintable, request);
   add('--learn-from', options.learnFrom, never, (command) =>
     isHarmlessCommand(command) ? command : hide('your --learn-from command'),

@@ -34,6 +34,8 @@ type Context = {
 
 const JUST_STARTED = 'The copy had just started. If the application reports ready too early, let the command wait.';
 
+const endingOf = (output: string): string => output && `The end of its output:\n${output.replaceAll(/^/gm, '  ')}\n`;
+
 export const learns = ({ learn, learnFrom }: LearnOptions): boolean => learn === true || learnFrom !== undefined;
 
 /** Throws `bad-usage`. */
@@ -46,11 +48,11 @@ export function checkLearnOptions({ isInputCutOff }: CommandPorts, options: Lear
     throwUsageError('--write is written like "POST /projects/*/issues", or names an action');
 }
 
-/** Learns requests, and runs `test` with them. `preferred` are the requests of the baseline. */
+/** Learns requests, and runs `test` with them. `preferred` are the requests of the baseline. `test` is told how the command has failed. */
 export async function withLearned(
   context: Context,
   preferred: readonly string[],
-  test: () => Promise<ExitCode>,
+  test: (commandFailure?: string) => Promise<ExitCode>,
 ): Promise<ExitCode> {
   const { ports, client, signal, options } = context;
   const ending = new AbortController();
@@ -61,9 +63,10 @@ export async function withLearned(
     const opened =
       options.update && !isFresh && project && (await client.call('projects.open', { name: project.name }, { signal }));
     if (opened && opened.changes) ports.stderr(`${describeChanges(opened.changes)}\n`);
-    if (!(await learnRequests(context, preferred))) return EXIT.inconclusive;
+    const learned = await learnRequests(context, preferred);
+    if (learned === false) return EXIT.inconclusive;
     renewLogins({ ...context, signal: AbortSignal.any([signal, ending.signal]) }).catch(() => undefined);
-    return await test();
+    return await test(learned.failure ?? undefined);
   } catch (error) {
     if (!signal.aborted) throw error;
     ports.stderr('Inconclusive: stopped before the first check.\n');
@@ -76,11 +79,13 @@ export async function withLearned(
 }
 
 /** Learns requests. Returns false, and has said why, if the run would test none of what the user asked for. */
-async function learnRequests(context: Context, preferred: readonly string[]): Promise<boolean> {
+async function learnRequests(
+  context: Context,
+  preferred: readonly string[],
+): Promise<false | Pick<CommandEnd, 'failure'>> {
   const { ports, client, signal, options } = context;
   const refuse = (code: string, lines: readonly string[], output = ''): false => {
-    const ending = output === '' ? [] : ['The end of its output:', output.replaceAll(/^/gm, '  ')];
-    ports.stderr(`${[`Inconclusive: ${lines.join('\n')}`, ...ending].join('\n')}\n`);
+    ports.stderr(`Inconclusive: ${lines.join('\n')}\n${endingOf(output)}`);
     if (options.json) ports.stdout(`${JSON.stringify({ outcome: 'inconclusive', code, notes: lines })}\n`);
     return false;
   };
@@ -90,9 +95,14 @@ async function learnRequests(context: Context, preferred: readonly string[]): Pr
     ports.stderr('trying the learned reads\n');
     return client.call('learning.propose', { preferred: [...preferred], rate: options.rate }, { signal });
   });
-  if (result === null) {
+  if (result === null || failure !== null) {
     // This throws the refusal that has ended the command, if any. Its notes name the calls that were blocked.
-    const notes = noteLines(await client.call('learning.end', undefined, { signal }));
+    const state = result ?? (await client.call('learning.end', undefined, { signal }));
+    if (!options.inPlace && state.requests.some(({ isWrite }) => isWrite)) {
+      ports.stderr(`warning: the command ${failure}; testing the writes that it completed\n${endingOf(output)}`);
+      return { failure };
+    }
+    const notes = noteLines(state);
     return refuse(
       'learn-failed',
       [`the command ${failure}.`, ...notes, ...(options.inPlace ? [] : [JUST_STARTED])],
@@ -101,17 +111,16 @@ async function learnRequests(context: Context, preferred: readonly string[]): Pr
   }
   if (result.requests.length === 0)
     return refuse('nothing-learned', ['no request was learned.', ...noteLines(result)], output);
-  if (!options.inPlace) return true;
+  if (!options.inPlace) return { failure };
   ports.stderr(`${listLines(result).join('\n')}\n`);
-  return (
-    result.requests.some(({ isChosen }) => isChosen) ||
-    refuse('nothing-learned', ['no learned read can be repeated and makes one service call another.'])
-  );
+  return result.requests.some(({ isChosen }) => isChosen)
+    ? { failure }
+    : refuse('nothing-learned', ['no learned read can be repeated and makes one service call another.']);
 }
 
-/** Captures while the command runs, or until Enter. Unless the command failed, `finish` then uses the capture. */
+/** Captures while the command runs, or until Enter. `finish` then uses the capture, but after a failed command only on a copy. */
 async function whileUsed<Result>(
-  { ports, client, signal, options: { learnFrom }, script }: Context,
+  { ports, client, signal, options: { learnFrom, inPlace }, script }: Context,
   isFirst: boolean,
   finish: () => Promise<Result>,
 ): Promise<CommandEnd & { result: Result | null }> {
@@ -136,7 +145,7 @@ async function whileUsed<Result>(
       else end = await runCommand(learnFrom, ended, script);
     }
     ended.throwIfAborted();
-    return { ...end, result: end.failure === null ? await finish() : null };
+    return { ...end, result: end.failure === null || (isFirst && !inPlace) ? await finish() : null };
   } finally {
     closing.abort();
   }

@@ -2,7 +2,6 @@
  * Prints the progress of the `resilience` command. Each update contains all results so far, so lines that were already
  * printed are skipped. The current step is printed whenever it changes.
  */
-import { isAuditScope } from '#core/compose/resilience/audit/summary.ts';
 import { edgeText, isOnEdge } from '#core/compose/resilience/edge.ts';
 import { requestLines } from '#core/compose/resilience/facts/preflight.ts';
 import { formatRoundedMs } from '#core/compose/resilience/message.ts';
@@ -30,18 +29,12 @@ export function progressPrinter(write: (text: string) => void): (progress: Resil
   let lastStepText = '';
   const printWaits = waitPrinter(write);
   return (progress) => {
-    const { step, trial, done, of: total, leftMs, warnings = [], suspicions = [], running = [], report } = progress;
+    const { step, trial, done, of: total, leftMs, warnings = [], running = [], report } = progress;
     requestLines(progress).forEach((line, index) => printOnce(`  ${line}`, `request ${index}`));
     for (const warning of warnings.filter((one) => !isDiscoveryNote(one) && one.text !== 'resilience.learn.renewed'))
-      printOnce(`${isAuditScope(warning) ? '  ' : 'warning: '}${englishText(warning)}`);
-    for (const { said, fault, ...edge } of suspicions) {
-      const check = `${edgeText(edge)}, ${fault}`;
-      printOnce(`  suspicion: ${check}: ${englishText(said)}`, `suspicion ${edge.port} ${check}`);
-    }
+      printOnce(`warning: ${englishText(warning)}`);
     for (const { edge, cell } of report === undefined ? [] : checksOf(report)) {
-      // The verdict of a check in progress still lacks the audit's count, and a suspicion stands for an undecided one.
-      const undecided = [...running, ...(cell.state === 'unclear' ? suspicions : [])];
-      if (undecided.some((check) => check.fault === cell.fault && isOnEdge(check, edge))) continue;
+      if (running.some((check) => check.fault === cell.fault && isOnEdge(check, edge))) continue;
       const line = `  ${SIGNS[cell.state]} ${edgeText(edge)}, ${cell.fault}: ${joinMessages(describeCell(cell))}`;
       // The key includes the port, because two connections between the same services may have the same text.
       printOnce(line, `${edge.port} ${line}`);
@@ -53,13 +46,13 @@ export function progressPrinter(write: (text: string) => void): (progress: Resil
     if (stepText === lastStepText) return printWaits(progress);
     const left = `  (about ${formatRoundedMs(leftMs)} left)`;
     if (step === 'trying') write(`${Math.min(done + 1, total)} of ${total}  ${stepText}${left}\n`);
-    else write(`${stepText}${step === 'restoring' && leftMs > 0 ? `, and waiting for late writes${left}` : ''}\n`);
+    else write(`${stepText}\n`);
     lastStepText = stepText;
     printWaits(progress);
   };
 }
 
-/** Prints each wait when it begins. One that only changes a number is not printed again. */
+/** Prints each wait when it begins. */
 function waitPrinter(write: (text: string) => void): (progress: ResilienceProgress) => void {
   let shown: string[] = [];
   return ({ waits = [] }) => {
@@ -69,8 +62,7 @@ function waitPrinter(write: (text: string) => void): (progress: ResilienceProgre
         .map((one) => englishText(one))
         .join('; '),
     );
-    const keys = lines.map((line) => line.replaceAll(/ \d+ /g, ' '));
-    for (const [index, line] of lines.entries()) if (!shown.includes(keys[index] ?? '')) write(`  ${line}\n`);
-    shown = waits.length === 0 ? [] : [...new Set([...shown, ...keys])];
+    for (const line of lines) if (!shown.includes(line)) write(`  ${line}\n`);
+    shown = waits.length === 0 ? [] : [...new Set([...shown, ...lines])];
   };
 }

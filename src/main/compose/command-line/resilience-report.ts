@@ -1,18 +1,13 @@
 /** Prints the report of the `resilience` command, and compares it with a baseline. */
-import { statSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import type { ResilienceRun } from '#contract/resilience-schema.ts';
 import {
-  BASELINE_BYTES_MAX,
-  baselineText,
-  checkBaselineSize,
   compareWithBaseline,
   describeComparison,
-  readBaseline,
   type Baseline,
   type BaselineDifference,
 } from '#core/compose/resilience/baseline/baseline.ts';
-import { coverageOf } from '#core/compose/resilience/result/coverage.ts';
 import { outcomeOf } from '#core/compose/resilience/baseline/outcome.ts';
 import { reportHtml } from '#core/compose/resilience/formats/report-html.ts';
 import { reportJson } from '#core/compose/resilience/formats/report-json.ts';
@@ -25,9 +20,10 @@ import { EXIT, type ExitCode } from '../../shared/command-line/exit.ts';
 import type { CommandPorts } from '../../shared/command-line/ports.ts';
 import type { CheckCommand } from './resilience-check-command.ts';
 import { offerLines } from './resilience-offer.ts';
-import { checkOutput, readAtMost, withFile } from '../../shared/command-line/user-files.ts';
+import { checkOutput, withFile } from '../../shared/command-line/user-files.ts';
+import { saveBaseline, waysToPass, type BaselineOptions } from './resilience-baseline.ts';
 
-export type OutputOptions = { baseline?: string; report?: string; junit?: string; verbose?: true; json?: true };
+export type OutputOptions = BaselineOptions & { report?: string; junit?: string; verbose?: true; json?: true };
 /** Returns the exit code. `run` is missing for a replay. */
 export type PrintReport = (report: ResilienceReport, run?: Pick<ResilienceRun, 'outputs' | 'offer'>) => ExitCode;
 
@@ -37,15 +33,16 @@ const WIDTH = 110;
 export function reportPrinter(
   ports: CommandPorts,
   options: OutputOptions,
-  baseline: Baseline | null,
+  loaded: Baseline | null,
   { terminal, missing, file: command }: CheckCommand,
 ): PrintReport {
   const shown = { command: terminal, missing, folder: path.join(process.cwd(), path.sep) };
   const { baseline: file = '', report: page, junit, json, verbose: isVerbose = false } = options;
   for (const output of [page, junit]) checkOutput(output);
   return (report, { outputs, offer } = { outputs: {} }) => {
+    const { baseline, acceptsAll, remark } = saveBaseline(options, loaded, report);
     const comparison = baseline && compareWithBaseline(baseline, report);
-    const outcome = outcomeOf(report, comparison);
+    const outcome = acceptsAll ? 'done' : outcomeOf(report, comparison);
     const unsent = (baseline?.requests ?? []).filter((one) => !report.requests?.some(({ request }) => request === one));
     const [worse = [], notCompared = [], added = []] = [
       comparison?.worse,
@@ -85,7 +82,7 @@ export function reportPrinter(
         ]
       : [text, ...offerLines(offer, report), ...(offer?.links.length && compared.length > 0 ? [''] : []), ...compared];
     ports.stdout(`${lines.join('\n')}\n`);
-    if (file !== '' && baseline === null) saveBaseline(ports, file, report, outcome === 'done');
+    for (const line of [remark ?? [], waysToPass(report, comparison, outcome)].flat()) ports.stderr(`${line}\n`);
     const gate = { report, outcome, comparison, remarks };
     if (junit !== undefined) withFile(junit, () => writeFileSync(junit, reportJunit(gate)));
     if (page !== undefined) {
@@ -97,26 +94,6 @@ export function reportPrinter(
   };
 }
 
-/** Returns null if the file does not exist yet but can be created. Throws `bad-usage`. */
-export function loadBaseline(file: string): Baseline | null {
-  const stats = withFile(file, () => statSync(file, { throwIfNoEntry: false }));
-  if (stats === undefined || stats.isDirectory()) {
-    // Throws if the path is a folder or cannot be written.
-    checkOutput(file);
-    return null;
-  }
-  const bytes = withFile(file, () => readAtMost(file, BASELINE_BYTES_MAX + 1));
-  checkBaselineSize(bytes.length, file);
-  return readBaseline(bytes, file);
-}
-
 function describeDifferences(differences: readonly BaselineDifference[] = []): string[] {
   return differences.map(({ edge, fault, said }) => `${edge}, ${fault}: ${englishText(said)}`);
-}
-
-function saveBaseline(ports: CommandPorts, file: string, report: ResilienceReport, isConclusive: boolean): void {
-  if (!isConclusive) return ports.stderr(`did not write ${file}: the run was incomplete or inconclusive\n`);
-  withFile(file, () => writeFileSync(file, baselineText(report)));
-  const { judged, checks } = coverageOf(report);
-  ports.stderr(`wrote ${file} with ${judged} of ${checks} checks: commit it, and later runs are compared with it\n`);
 }

@@ -3,7 +3,7 @@ import { isIP } from 'node:net';
 import { ensureString } from 'ensure-string';
 import { subject } from '#containers/compose/tap/decoders/names.ts';
 import { checkRequestFileSize, parseHar } from '#core/compose/workload/har-requests.ts';
-import { isMarked, markHint } from '#core/compose/workload/marked-request.ts';
+import { markHint } from '#core/compose/workload/marked-request.ts';
 import { parseRequests, refuseCount } from '#core/compose/workload/parse-requests.ts';
 import { throwUsageError } from '#core/shared/input/parse-values.ts';
 import {
@@ -36,18 +36,6 @@ export function readRequestOptions(
     requests: requests.map((request) => withHeaders(request, headers)),
     notes: [...results.flatMap(({ note }) => note ?? []), ...new Set(requests.flatMap((one) => markHint(one) ?? []))],
   };
-}
-
-/** Parses the values of `--read`, which look for the marks of `requests`. Throws `bad-usage`. */
-export function readAuditOptions(
-  values: readonly string[],
-  headerLines: readonly string[],
-  requests: readonly RequestSpec[],
-  learnsWrites = false,
-): RequestSpec[] {
-  if (values.length > 0 && !learnsWrites && !requests.some(isMarked))
-    throwUsageError('--read needs a --request with {value}');
-  return values.length === 0 ? [] : readRequestOptions(values, headerLines).requests;
 }
 
 function parseHeaderLine(line: string): Header {

@@ -1,5 +1,5 @@
 /** Prints a line for each write of a sandbox as it is tested, and each finding as soon as it is confirmed. */
-import { isExcluded, type WriteRow } from '#core/compose/resilience/experiments/write-row.ts';
+import { isExcluded, type WriteRow } from '#core/compose/resilience/experiments/model/write-row.ts';
 import { signOf } from '#core/compose/resilience/formats/write-table.ts';
 import type { WriteFault } from '#core/compose/resilience/recording/experiment-events.ts';
 import type { ResilienceReport } from '#core/compose/resilience/result/report.ts';
@@ -7,7 +7,7 @@ import { writeFindingsOf } from '#core/compose/resilience/result/write-findings.
 import { englishText, joinMessages } from '#core/compose/resilience/texts/texts.ts';
 
 /** The faults that are tried together, write by write. */
-const ROUNDS: WriteFault[][] = [['cut', 'twice'], ['pair'], ['kill']];
+const ROUNDS: WriteFault[][] = [['cut', 'twice'], ['pair'], ['kill'], ['refused'], ['hung'], ['stop'], ['restarted']];
 
 /** Each line comes with a key, under which it is printed once. A verdict that a late job has changed is printed again. */
 export function writeProgressLines({ writes = [], sandbox }: ResilienceReport): { key: string; line: string }[] {

@@ -1,4 +1,4 @@
-/** Baseline files that are refused before the project is opened. */
+/** Options and files that are refused before the project is opened. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
@@ -13,15 +13,21 @@ const large = path.join(folder, 'large.json');
 writeFileSync(large, ' '.repeat(2 ** 20 + 1));
 
 test.each([
-  ['a folder', folder, 'it is a folder'],
-  ['a file above the limit', large, 'is larger than 1 MiB'],
-  ['a file in a missing folder', path.join(folder, 'missing', 'base.json'), 'base.json'],
-])('%s is bad usage', async (_, file, reason) => {
+  [['--baseline', folder], 'it is a folder'],
+  [['--baseline', large], 'is larger than 1 MiB'],
+  [['--baseline', path.join(folder, 'missing', 'base.json')], 'base.json'],
+  [['--baseline', path.join(folder, 'new.json'), '--shard', '1/2'], 'without --shard'],
+  [['--shard', '0/2'], 'like 2/4'],
+  [['--shard', '3/2'], 'like 2/4'],
+  [['--shard', '1/2', '--in-place'], 'tests none'],
+  [['--reproduce', folder, '--in-place'], 'on a copy'],
+  [['--reproduce', large], 'large.json'],
+])('%j is bad usage', async (options, reason) => {
   const program = new Command();
   addResilienceCommand(program, async (run) => {
     await run({} as CommandPorts);
   });
-  await expect(program.parseAsync(['resilience', 'shop', '--baseline', file], { from: 'user' })).rejects.toMatchObject({
+  await expect(program.parseAsync(['resilience', 'shop', ...options], { from: 'user' })).rejects.toMatchObject({
     code: 'bad-usage',
     message: expect.stringContaining(reason),
   });

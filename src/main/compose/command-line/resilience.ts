@@ -11,8 +11,8 @@ import { parseDuration, parseNames, throwUsageError } from '#core/shared/input/p
 import { GAP } from '#core/compose/resilience/formats/credentials.ts';
 import { FAULTS } from '#core/compose/resilience/planning/faults.ts';
 import { gapOfRate } from '#core/compose/resilience/planning/request-rate.ts';
-import { FAULT_NAMES, type AnyFault } from '#core/compose/resilience/recording/events.ts';
-import { RECORDING_BYTES_MAX } from '#core/compose/resilience/recording/recording-text.ts';
+import { FAULT_NAMES, TRAFFIC_FAULTS, type AnyFault } from '#core/compose/resilience/recording/events.ts';
+import { RECORDING_BYTES_MAX } from '#core/compose/resilience/formats/recording-text.ts';
 import { replay } from '#core/compose/resilience/result/build-report.ts';
 import { readRecording } from '../resilience/recording-file.ts';
 import { checkInPlace } from '../resilience/in-place.ts';
@@ -26,11 +26,14 @@ import { checkLearnOptions, learns, withLearned } from './resilience-learn.ts';
 import { printNothingToTest } from './resilience-offer.ts';
 import { outsidePolicyOf, withOutsidePolicy, type OutsideOptions } from './resilience-outside.ts';
 import { progressPrinter } from './resilience-progress.ts';
-import { loadBaseline, reportPrinter, type OutputOptions, type PrintReport } from './resilience-report.ts';
+import { loadBaseline } from './resilience-baseline.ts';
+import { Heartbeat } from './resilience-heartbeat.ts';
+import { reportPrinter, type OutputOptions, type PrintReport } from './resilience-report.ts';
 import { checkSandboxOptions, faultsOf, inSandbox, type SandboxOptions } from './resilience-sandbox.ts';
 import { commandFor } from './resilience-check-command.ts';
-import { readAuditOptions, readRequestOptions, servicesNamedIn } from './resilience-requests.ts';
+import { readRequestOptions, servicesNamedIn } from './resilience-requests.ts';
 import { checkOutput, readAtMost, withFile } from '../../shared/command-line/user-files.ts';
+import { createScriptFolder, writeScripts } from './resilience-scripts.ts';
 
 type ResilienceArguments = OutputOptions &
   OutsideOptions &
@@ -41,6 +44,7 @@ type ResilienceArguments = OutputOptions &
     ignoreDestination: string[];
     expect: string[];
     rate?: string;
+    time?: string;
     arrivalTimeout?: string;
     user?: string;
     password?: string;
@@ -50,20 +54,20 @@ type ResilienceArguments = OutputOptions &
   };
 
 const HELP = `
-Faults: ${FAULT_NAMES.map((name) => `${name} (${FAULTS[name].summary})`).join('; ')}; pair (two different writes at once).
+Faults: ${TRAFFIC_FAULTS.map((name) => `${name} (${FAULTS[name].summary})`).join('; ')}; kill (a service is killed during a write); twice (a write is sent twice); pair (two different writes at once).
 The test runs on a disposable copy that cannot call the outside. The project is paused while it is copied, and while requests are learned.
 --in-place breaks and restarts the project itself. It sends no write, and judges no data.
 Without --request, only / and health paths are requested; the links of / are listed, and never followed.
 Requests can end with curl's options, as in "POST web:8000/orders -b session=1 --json @order.json". --request @file reads them
 from a file. Their headers, bodies and query values are never stored; the terminal's Check command repeats them without credentials.
 --learn and --learn-from capture headers and bodies on the published ports, and keep them in memory only.
-During outages, writes are audited in the copy's stores. Put {value} into a text field of a write, so that each can be found again.
+Experiments compare what each write stores. Traffic tests how the services cope; {value} in a write gives each copy a new text.
 Each trial starts once the project has recovered from the previous one.
-Exit codes: 0 done; 1 worse than the baseline, the run failed, or the project could not be restored; 2 bad usage;
-3 inconclusive: nothing could be evaluated, a baseline entry could not be compared, or the run was stopped.`;
+Exit codes: 0 passed; 1 a weak spot that no baseline accepts, something else is worse than the baseline, or the run failed; 2 bad usage;
+3 inconclusive: a write without a verdict that no baseline knows, a baseline entry that could not be compared, or a stopped run.`;
 
 export function addResilienceCommand(program: Command, act: RunAction): void {
-  program
+  const command = program
     .command('resilience')
     .description('try every fault on a copy of a Compose project, and report its weak spots')
     .argument('[project]', 'project folder, Compose file, or the name of a running project')
@@ -82,9 +86,8 @@ export function addResilienceCommand(program: Command, act: RunAction): void {
       'repeat a request: "GET web:8000/orders", a curl command, or a HAR file; repeatable',
       collectValues,
       [],
-    )
-    .option('--learn', 'learn the requests while you use the application, until Enter')
-    .option('--learn-from <command>', 'learn the requests while this command runs, such as a smoke test')
+    );
+  addLearnOptions(command)
     .option('--write <pattern>', 'test only this write: "POST /orders/*/items"; repeatable', collectValues, [])
     .option(
       '--expect <text>',
@@ -92,42 +95,67 @@ export function addResilienceCommand(program: Command, act: RunAction): void {
       collectValues,
       [],
     )
-    .option('--arrival-timeout <duration>', 'how long after a recovery a write may still arrive (default: 60s)')
+    .option('--arrival-timeout <duration>', 'how long to wait for the job of a write')
+    .option('--time <duration>', 'stop testing after this long, and report what was reached')
+    .option(
+      '--shard <index/count>',
+      'test only one part of the writes, such as 2/4; the first also tests under traffic',
+    )
     .option('--rate <rate>', 'the rate of all requests together, such as 30/min or 2/s')
     .option('--header <name: value>', 'add this header to every request; repeatable', collectValues, [])
     .option(
       '--read <request>',
-      'count writes through the application: "GET web:8000/orders?q={value}"; repeatable',
+      'a read that shows data outside the stores, which is reported as not tested; repeatable',
       collectValues,
       [],
     )
     .option(
       '--ignore-destination <name>',
-      'do not audit this table, collection or key pattern; repeatable',
+      'do not compare this table, collection or key pattern; repeatable',
       collectValues,
       [],
     )
     .option(
       '--user <name>',
-      "the user with which the audit reads a store, if the project's environment does not show one",
+      "the user with which Orrery tracks a store, if the project's environment does not show one",
     )
     .option('--password <password>', "that user's password; ORRERY_STORE_PASSWORD keeps it out of the shell history")
     .option('--allow-outside', 'let the project call hosts outside it, such as real mail or payment providers')
     .option('--block-outside', 'refuse connections that leave the project; a copy does that by default')
-    .option('--update', 'test the current files of a running project, not the code that it runs')
-    .option('--baseline <file>', 'compare with this file, which is written if it does not exist')
-    .option('--save <file>', 'keep the recording of the run in this file')
-    .option('--replay <file>', 'judge a recording again, without a project or Docker')
-    .option('--report <file>', 'also write the findings as one HTML page, or as Markdown if the name ends in .md')
-    .option('--junit <file>', 'also write the checks as JUnit XML, for CI')
-    .option('--verbose', 'also list every check and every setting')
-    .option('--json', 'print the report as JSON')
+    .option('--update', 'test the current files of a running project, not the code that it runs');
+  addOutputOptions(command)
     .addHelpText('after', HELP)
     .action((project: string | undefined, options: ResilienceArguments) =>
       act((ports) => runOrReplay(ports, project, options)),
     );
 }
 
+const addLearnOptions = (command: Command): Command =>
+  command
+    .option('--learn', 'learn the requests while you use the application, until Enter')
+    .option('--learn-from <command>', 'learn the requests while this command runs, such as a smoke test')
+    .option(
+      '--app <command>',
+      'run this command of the host in the copy, such as "npm run dev"; repeat it for a worker',
+      collectValues,
+      [],
+    )
+    .option('--app-port <port>', 'the port on which the first --app listens, also given to it as PORT and {port}');
+
+const addOutputOptions = (command: Command): Command =>
+  command
+    .option('--baseline <file>', 'compare with this file, which is written if it does not exist')
+    .option('--accept <id>', 'add this one finding to the baseline')
+    .option('--reason <text>', 'why it is accepted, which the baseline keeps')
+    .option('--save <file>', 'keep the recording of the run in this file')
+    .option('--replay <file>', 'judge a recording again, without a project or Docker')
+    .option('--report <file>', 'also write the findings as one HTML page, or as Markdown if the name ends in .md')
+    .option('--reproduce <folder>', 'also write a script for each finding, which shows it without Orrery')
+    .option('--junit <file>', 'also write the checks as JUnit XML, for CI')
+    .option('--verbose', 'also list every check and every setting')
+    .option('--json', 'print the report as JSON');
+
+const DAY_MS = 86_400_000;
 const REPLAYS_ALL = '--replay judges the whole recording, so it takes no option that changes a run';
 
 async function runOrReplay(
@@ -141,7 +169,7 @@ async function runOrReplay(
   checkLearnOptions(ports, options);
   if (file === undefined) checkSandboxOptions(options);
   if (options.rate !== undefined) gapOfRate(options.rate);
-  const baseline = options.baseline === undefined ? null : loadBaseline(options.baseline);
+  const baseline = loadBaseline(options);
   const printerFor = (run: ResilienceArguments) =>
     reportPrinter(ports, options, baseline, commandFor(project ?? '.', run));
   if (file === undefined)
@@ -156,11 +184,15 @@ async function runOrReplay(
     learns(options) ||
     options.expect.length > 0 ||
     options.rate !== undefined ||
+    options.time !== undefined ||
+    options.shard !== undefined ||
+    options.reproduce !== undefined ||
     options.arrivalTimeout !== undefined ||
     options.allowOutside ||
     options.blockOutside ||
     options.save ||
     options.sandbox ||
+    options.app.length > 0 ||
     options.inPlace ||
     options.update
   )
@@ -177,6 +209,11 @@ function parseArrivalTimeout(text: string | undefined): number | undefined {
   if (text === undefined) return undefined;
   const { data } = resilienceStart.shape.arrivalMs.safeParse(parseDuration(text));
   return data ?? throwUsageError('--arrival-timeout must be between 1s and 1h');
+}
+
+function parseTime(text: string | undefined): number | undefined {
+  const ms = text === undefined ? undefined : parseDuration(text);
+  return ms === undefined || (ms >= 1_000 && ms <= DAY_MS) ? ms : throwUsageError('--time must be between 1s and 24h');
 }
 
 function parseFaults(text: string): AnyFault[] {
@@ -197,7 +234,7 @@ function settingsOf(ports: CommandPorts, options: ResilienceArguments) {
     ...faultsOf(options),
     only: options.only,
     requests,
-    reads: readAuditOptions(options.read, options.header, requests, learns(options)),
+    reads: options.read.length === 0 ? [] : readRequestOptions(options.read, options.header).requests,
     storeLogin: {
       user: options.user || process.env['ORRERY_STORE_USER'],
       password: options.password || process.env['ORRERY_STORE_PASSWORD'],
@@ -213,39 +250,51 @@ function settingsOf(ports: CommandPorts, options: ResilienceArguments) {
 const NO_REQUEST_REACHES = 'None of the requests made one service call another, so there is nothing to test.';
 
 async function resilience(
-  ports: CommandPorts,
+  quietPorts: CommandPorts,
   project: OpenProjectInput,
   options: ResilienceArguments & { preferred: string[] },
   print: PrintReport,
 ): Promise<ExitCode> {
   const { save, update = false } = options;
   checkOutput(save);
+  createScriptFolder(options.reproduce);
+  const limitMs = parseTime(options.time);
+  using heartbeat = new Heartbeat(quietPorts, options.learn === true);
+  const { ports } = heartbeat;
   const settings = settingsOf(ports, options);
   const { requests, storeLogin, outside } = settings;
   if (options.inPlace) checkInPlace(settings);
   let hasReport = false;
-  const test = async (client: Client, signal: AbortSignal, isOwn: boolean): Promise<ExitCode> => {
+  const test = async (
+    client: Client,
+    signal: AbortSignal,
+    isOwn: boolean,
+    commandFailure?: string,
+  ): Promise<ExitCode> => {
     const isTemporary =
       !options.inPlace || (isOwn && (await client.call('cluster.picture', undefined)).project?.before !== 'running');
-    const { run, failure } = await follow(ports, client, signal, {
+    const { run, failure } = await follow({ heartbeat, limitMs }, client, signal, {
       ...(learns(options) && { usesLearned: true }),
       ...settings,
+      sandbox: settings.sandbox && { ...settings.sandbox, commandFailure },
       isTemporary,
       update: update && !isTemporary && !learns(options),
     });
     if (save !== undefined && run?.recording) withFile(save, () => copyFileSync(run.recording ?? '', save));
     if (failure === null) {
       hasReport = Boolean(run?.report);
-      return run?.report ? print(run.report, run) : EXIT.done;
+      const code = run?.report ? print(run.report, run) : EXIT.done;
+      if (run?.report && options.reproduce)
+        await writeScripts(ports, { client, signal }, run.report, options.reproduce);
+      return code;
     }
     const error = new ReportedError(failure.code, failure.error, failure.details);
     // Another run is already testing this project, so leave it running even if this command started it.
     if (failure.code === 'run-in-progress' && isOwn) await client.call('projects.close', { then: 'leave' });
     if (failure.code !== 'no-traffic') throw error;
     // The default message advises passing a request.
-    ports.stderr(
-      `${requests.length === 0 && !learns(options) ? describeFailure(error) : `${failure.code}: ${NO_REQUEST_REACHES}`}\n`,
-    );
+    const hasRequests = requests.length > 0 || learns(options);
+    ports.stderr(`${hasRequests ? `${failure.code}: ${NO_REQUEST_REACHES}` : describeFailure(error)}\n`);
     printNothingToTest(ports, run, options);
     return EXIT.inconclusive;
   };
@@ -266,7 +315,9 @@ async function resilience(
   const code = options.inPlace
     ? ((await withPanelOr(ports.home, inRunningPanel, () => Promise.resolve(null))) ??
       (await withProject(ports, wanted, ({ client, signal }) => testLearned(client, signal, true))))
-    : await inSandbox(ports, wanted, { ...options, storeLogin }, (client, signal) => test(client, signal, false));
+    : await inSandbox(ports, wanted, { ...options, storeLogin }, (client, signal, failure) =>
+        test(client, signal, false, failure),
+      );
   // If a signal stopped the run before it had a report, do not exit with success.
   if (hasReport || code !== EXIT.done) return code;
   ports.stderr('Inconclusive: stopped before the first check.\n');
@@ -275,27 +326,31 @@ async function resilience(
 
 /** Starts the run, prints its progress, and resolves with its last state. */
 async function follow(
-  ports: CommandPorts,
+  { heartbeat, limitMs }: { heartbeat: Heartbeat; limitMs: number | undefined },
   client: Client,
   signal: AbortSignal,
   start: ResilienceStart,
 ): Promise<ResilienceState> {
+  const { ports } = heartbeat;
   await client.call('resilience.start', start);
   const stop = (): void => void client.call('resilience.stop', undefined).catch(() => undefined);
   if (signal.aborted) stop();
-  signal.addEventListener('abort', stop, { once: true });
+  const limit = limitMs === undefined ? undefined : AbortSignal.timeout(limitMs);
+  const endMs = Date.now() + (limitMs ?? Infinity);
+  for (const one of [signal, limit]) one?.addEventListener('abort', stop, { once: true });
   const printProgress = progressPrinter(ports.stderr);
   let hasShownChanges = false;
   for await (const state of client.stream('resilience.follow', undefined, new AbortController().signal)) {
     if (state?.run?.changes && !hasShownChanges) ports.stderr(`${describeChanges(state.run.changes)}\n`);
     hasShownChanges ||= state?.run?.changes !== undefined;
     if (state?.progress) printProgress(state.progress);
+    heartbeat.follow(state?.progress ?? null, endMs);
     if (state?.progress !== null) continue;
     // A stream may skip states, and the warnings about the user's requests explain a failure.
     const { notes: warnings = [], requests = [] } = state.run?.report ?? {};
     if (state.failure !== null)
       printProgress({ step: 'trying', trial: null, done: 0, of: 0, leftMs: 0, warnings, requests });
-    signal.removeEventListener('abort', stop);
+    for (const one of [signal, limit]) one?.removeEventListener('abort', stop);
     return state;
   }
   throw new ReportedError('disconnected', 'the run ended without a report');

@@ -16,9 +16,9 @@ const project = new Notebook(2);
 beforeAll(() => project.start(), RUN_LIMIT_MS);
 afterAll(() => project.remove(), RUN_LIMIT_MS);
 
-async function judged({ ended }: ReturnType<Notebook['run']>) {
+async function judged({ ended }: ReturnType<Notebook['run']>, exitCode = 0) {
   const { code, out, err } = await ended;
-  expect(code, err + out).toBe(0);
+  expect(code, err + out).toBe(exitCode);
   const report = JSON.parse(out) as ReturnType<typeof reportJson>;
   expect(report.coverage.judged, out).toBeGreaterThan(0);
   await project.expectUntouched();
@@ -30,10 +30,14 @@ test('without any request, on an idle project, with a baseline', SLOW, async () 
   expect(err).toMatch(/^wrote .* with 1 of \d+ checks[^]*runs as before: the same containers/m);
 });
 
-test('with a write and the read that counts it', SLOW, async () => {
+test('without a store, neither a write nor its --read passes for a test of the data', SLOW, async () => {
   const requests = ['--request', 'POST web:8000/notes?text={value}', '--read', 'GET web:8000/notes'];
-  const { out } = await judged(project.run(...requests, '--faults', 'cut', '--json'));
-  expect(out).toContain('"repeated-write"');
+  const { code, out } = await project.run(...requests, ...REFUSED).ended;
+  const { coverage, notes } = JSON.parse(out) as ReturnType<typeof reportJson>;
+  expect([code, coverage.judged]).toEqual([3, 1]);
+  expect(notes).toContainEqual(expect.stringMatching(/^Not tested: what POST \/notes.* stored/));
+  expect(notes).toContainEqual(expect.stringMatching(/^Not tested: the data that only --read shows/));
+  await project.expectUntouched();
 });
 
 test('with a HAR file, whose port is the original’s', SLOW, async () => {
@@ -49,7 +53,8 @@ test('with --learn, whose writes reach only the copy', SLOW, async () => {
   run.child.stdin.write('\n');
   await run.until(/^observing/m);
   expect(await project.send('GET'), 'the original is back during the run').toBe('["precious"]');
-  await judged(run);
+  // Without a store, the write has no verdict.
+  await judged(run, 3);
 });
 
 test('in place, without any request', SLOW, async () => {

@@ -5,14 +5,12 @@ import type { FaultSpec } from '#core/shared/faults/fault.ts';
 import { message, type ResilienceMessage } from '#core/compose/resilience/message.ts';
 import type { Action } from '#core/compose/resilience/runner/run.ts';
 import type { RecordedEvent } from '#core/compose/resilience/recording/events.ts';
-import { serviceOf, type Recorder } from '#core/compose/resilience/recording/recorder.ts';
+import type { Recorder } from '#core/compose/resilience/recording/recorder.ts';
 import { isDown, type ClusterSnapshot } from '#core/shared/state/cluster-snapshot.ts';
-import type { AuditCounter } from './audit-counter.ts';
 import { awaitReady } from './await-ready.ts';
 import { identifyCallers } from './identify-callers.ts';
 import type { LearnedLogin } from './learned-login.ts';
 import type { LearnedSupplies } from './learned-supply.ts';
-import { prepareRounds, sendRound } from './send-round.ts';
 import { describeWorkload, type SyntheticTraffic } from './synthetic-traffic.ts';
 
 type Context = {
@@ -20,7 +18,6 @@ type Context = {
   signal: AbortSignal;
   recorder: Recorder;
   traffic: SyntheticTraffic;
-  counter: AuditCounter;
   login: LearnedLogin | null;
   supplies: LearnedSupplies;
   record(event: RecordedEvent): void;
@@ -63,7 +60,7 @@ export class Effects {
   }
 
   async #perform(action: Action): Promise<unknown> {
-    const { client, signal, recorder, traffic, counter, record } = this.#context;
+    const { client, signal, recorder, traffic, record } = this.#context;
     const nodesOf = (services: string | readonly string[]): string[] =>
       [services].flat().flatMap((service) => recorder.nodesOf(service));
     switch (action.type) {
@@ -84,11 +81,8 @@ export class Effects {
           nodes: nodesOf(action.service),
           probesHealth: true,
           ...(action.newAddress && { newAddress: true }),
-          ...(action.kills && { kills: true }),
           ...(action.without && { without: nodesOf(action.without) }),
         });
-      case 'keep-one-replica':
-        return this.#keepOneReplica(action);
       case 'list-workers':
         return this.#listWorkers(action.service);
       case 'identify':
@@ -100,28 +94,13 @@ export class Effects {
       case 'check-health':
         return this.#checkHealth(action.trial);
       case 'hurry':
-        return traffic.requests.forEach(
-          (request, index) =>
-            (request.haste = action.requests.includes(index) ? (action.floods && request.isWrite ? 3 : 1) : 0),
-        );
+        return traffic.requests.forEach((request, index) => (request.isHurried = action.requests.includes(index)));
       case 'send-writes':
         for (const [index, request] of traffic.requests.entries())
           request.isPaused = request.isWrite && !action.requests.includes(index);
         return Promise.all(traffic.requests.filter(({ isPaused }) => isPaused).map((request) => request.drain()));
-      case 'send-singly':
-        return (traffic.writeGapMs = action.gapMs);
-      case 'pace-writes':
-        return (traffic.writeIntervalMs = action.intervalMs);
       case 'resume-requests':
         return record({ type: 'paced', atMs: Date.now(), ...traffic.pacer.resume(Date.now()) });
-      case 'send-burst':
-        return this.#sendBurst(action);
-      case 'count':
-        return record(await counter.count(action.scope, action.sinceMs));
-      case 'prepare-rounds':
-        return prepareRounds(action, this.#context);
-      case 'send-round':
-        return sendRound(action, this.#context);
       case 'prepare-writes':
         return this.#context.supplies.fillFor(action.forMs);
       case 'renew-login':
@@ -131,18 +110,6 @@ export class Effects {
       case 'describe-workload':
         return record(describeWorkload(traffic, action.sinceMs));
     }
-  }
-
-  /** The replica that receives the user's requests keeps running. */
-  async #keepOneReplica({ services, forMs }: Extract<Action, { type: 'keep-one-replica' }>): Promise<void> {
-    const { client, traffic } = this.#context;
-    const running = (await client.call('cluster.picture', undefined)).nodes.filter((node) => !isDown(node));
-    const nodes = services.flatMap((service) => {
-      const replicas = running.flatMap((node) => (serviceOf(node) === service ? node.node : []));
-      const kept = replicas.find((node) => traffic.requests.some(({ target }) => target.service === node));
-      return replicas.filter((node) => node !== (kept ?? replicas[0]));
-    });
-    await this.#restart({ kind: 'restart', nodes, downForMs: forMs, probesHealth: true });
   }
 
   async #listWorkers(service: string): Promise<void> {
@@ -172,12 +139,6 @@ export class Effects {
       trial,
       results: pairs === undefined ? null : Object.fromEntries(pairs),
     });
-  }
-
-  async #sendBurst({ request, count }: Extract<Action, { type: 'send-burst' }>): Promise<void> {
-    const { client, traffic, signal } = this.#context;
-    const { nodes } = await client.call('cluster.picture', undefined);
-    for (let sent = 0; sent < count && !signal.aborted; sent += 1) await traffic.requests[request]?.send(nodes, signal);
   }
 
   /** A `restart` fault, unlike a stop and a start, brings the container back even if Orrery is killed meanwhile. */

@@ -5,7 +5,7 @@ import { HOST } from '#core/compose/resilience/edge.ts';
 import { message } from '#core/compose/resilience/message.ts';
 import { gapOfRate, MIN_GAP_MS } from '#core/compose/resilience/planning/request-rate.ts';
 import type { RecordedEvent } from '#core/compose/resilience/recording/events.ts';
-import { markOf } from '#core/compose/resilience/recording/reading.ts';
+import { markOf } from '#core/compose/resilience/recording/marks.ts';
 import { serviceOf } from '#core/compose/resilience/recording/recorder.ts';
 import type { ResilienceReport } from '#core/compose/resilience/result/report.ts';
 import type { Input } from '#core/compose/resilience/runner/runner.ts';
@@ -55,7 +55,7 @@ async function sendFirstCopies(options: ResilienceOptions, visit: Visit, prefix:
   const { nodes } = snapshot;
   let [serial, isServed] = [0, false];
   const onWrite: Observer['onWrite'] = () => ({
-    // With a letter in its serial number, the audit does not count the copy.
+    // With a letter in its serial number, it differs from every copy of the run.
     mark: markOf(prefix, (serial += 1)).replace(`${prefix}0`, `${prefix}x`),
     end: (status) => (isServed = status !== null && status < 500),
   });

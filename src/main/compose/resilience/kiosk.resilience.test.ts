@@ -1,4 +1,4 @@
-/** An application on the host. By default, ioredis sends a command again when its connection breaks. */
+/** An application on the host. */
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -7,20 +7,17 @@ import { expect, onTestFinished, test } from 'vitest';
 import { docker } from '../tap/tapped-project.testing.ts';
 import { openWeakProject, RUN_LIMIT_MS, statesOf, weakSpots } from './weak-project.testing.ts';
 
-test.each([
-  [true, { '(host)': ['repeated-write'] }],
-  [false, {}],
-])(
-  'a counter on the host with autoResendUnfulfilledCommands: %s',
+test(
+  'an application on the host that fails cleanly passes its cuts',
   { tags: ['redis', 'slow'], timeout: RUN_LIMIT_MS },
-  async (autoResendUnfulfilledCommands, expected) => {
+  async () => {
     const kiosk = await openWeakProject('kiosk');
     onTestFinished(() => kiosk.close(), RUN_LIMIT_MS);
     const address = (await docker('port', `${kiosk.name}-till-1`, '6379')).trim();
-    const redis = new Redis(`redis://${address}`, { autoResendUnfulfilledCommands, commandTimeout: 2_000 });
+    const redis = new Redis(`redis://${address}`, { autoResendUnfulfilledCommands: false, commandTimeout: 2_000 });
     redis.on('error', () => undefined);
     const server = createServer((_, response) => {
-      redis.incr('sales').then(
+      redis.get('sales').then(
         () => response.end(),
         () => response.writeHead(503).end(),
       );
@@ -31,9 +28,9 @@ test.each([
     });
     await once(server, 'listening');
 
-    const request = `POST 127.0.0.1:${(server.address() as AddressInfo).port}/sales`;
+    const request = `GET 127.0.0.1:${(server.address() as AddressInfo).port}/sales`;
     const report = await kiosk.report([], ['cut'], { requests: [request] });
-    expect(weakSpots(report)).toEqual(expected);
-    expect(statesOf(report, '(host)')).toEqual({ cut: autoResendUnfulfilledCommands ? 'weak' : 'broken' });
+    expect(weakSpots(report)).toEqual({});
+    expect(statesOf(report, '(host)')).toEqual({ cut: 'broken' });
   },
 );

@@ -1,7 +1,6 @@
 /** Sends the steps of one copy of a learned request, and says which was rejected. */
 import { message, type ResilienceMessage } from '#core/compose/resilience/message.ts';
 import type { HttpResponse } from '#core/compose/resilience/recording/response-classifier.ts';
-import type { Footprint } from '#core/compose/workload/footprint.ts';
 import { rejectionOf, type Rejection } from '#core/compose/workload/learned-requests.ts';
 import { ChainCopy, type MarkedStep } from '#core/compose/workload/write-steps.ts';
 import type { RequestSpec } from '#core/shared/input/request-spec.ts';
@@ -14,7 +13,7 @@ const ERROR_CODE =
   /"(?:error_?[cC]ode|code|error)"\s*:\s*"([A-Z]+(?:_[A-Z]+){1,6})"|"__typename"\s*:\s*"([A-Za-z]{1,40}Error)"/;
 
 /** A write with its preparing steps, which come first. `prepareMs` is how long those take. */
-export type Chain = { steps: MarkedStep[]; footprint: Footprint; isExclusive: boolean; prepareMs: number };
+export type Chain = { steps: MarkedStep[]; isExclusive: boolean; prepareMs: number };
 export type Rejected = { index: number; rejection: Rejection | 'no-value'; said: ResilienceMessage[] };
 type Send = (step: MarkedStep, request: RequestSpec) => Promise<HttpResponse | null>;
 

@@ -1,10 +1,8 @@
 /** Supplies a run with prepared copies of a learned write that has steps. */
 import { message } from '#core/compose/resilience/message.ts';
 import type { RecordedEvent } from '#core/compose/resilience/recording/events.ts';
-import { SERIAL_DIGITS, type Reading } from '#core/compose/resilience/recording/reading.ts';
 import type { Action } from '#core/compose/resilience/runner/run.ts';
 import { CopyStock } from '#core/compose/workload/copy-stock.ts';
-import { isMarked } from '#core/compose/workload/marked-request.ts';
 import type { RequestSpec } from '#core/shared/input/request-spec.ts';
 import type { NodeSnapshot } from '#core/shared/state/cluster-snapshot.ts';
 import { fetchStep, StepSender, type Chain } from './learned-steps.ts';
@@ -19,19 +17,16 @@ const [RESERVE_MS, RESERVE_FACTOR] = [9_000, 3];
 
 type Context = { nodes(): Promise<readonly NodeSnapshot[]>; signal: AbortSignal; record(event: RecordedEvent): void };
 
-const serialOf = (mark: string): number => Number(mark.slice(-SERIAL_DIGITS));
-
 class LearnedSupply implements Supply {
   readonly #request: RepeatedRequest;
   readonly #chain: Chain;
   readonly #context: Context;
   readonly #stock: CopyStock<Copy>;
   #gapMs: number;
-  readonly #wasSent = new Map<number, boolean>();
   readonly #noted = new Set<string>();
   #rejectedStep = '';
   #takenMs = -Infinity;
-  #hasSeenFault = false;
+  #hasFilled = false;
 
   constructor(request: RepeatedRequest, chain: Chain, context: Context) {
     [this.#request, this.#chain, this.#context] = [request, chain, context];
@@ -48,19 +43,20 @@ class LearnedSupply implements Supply {
   }
 
   follow(action: Action): void {
-    if (action.type === 'inject') this.#stock.isSealed = this.#hasSeenFault = true;
+    if (action.type === 'inject') this.#stock.isSealed = true;
     if (action.type === 'heal' || action.type === 'describe-workload') this.#stock.isSealed = false;
     if (action.type === 'renew-login') this.#stock.clear();
   }
 
   async fillFor(ms: number): Promise<void> {
     // Once the rate has been observed, it must not change.
-    const isFirst = this.#wasSent.size === 0 && !this.#chain.isExclusive;
-    const stocked = await this.fill(Math.ceil(ms / this.#gapMs), isFirst ? FILL_MS : undefined);
+    const isFirst = !this.#hasFilled && !this.#chain.isExclusive;
+    this.#hasFilled = true;
+    const stocked = await this.#fill(Math.ceil(ms / this.#gapMs), isFirst ? FILL_MS : undefined);
     if (isFirst) this.#gapMs = Math.min(MAX_GAP_MS, Math.max(this.#gapMs, ms / stocked));
   }
 
-  async fill(count: number, limitMs = 2 * FILL_MS): Promise<number> {
+  async #fill(count: number, limitMs = 2 * FILL_MS): Promise<number> {
     const [nodes, endMs] = [await this.#context.nodes(), Date.now() + limitMs];
     const { signal } = this.#context;
     this.#rejectedStep = '';
@@ -79,11 +75,9 @@ class LearnedSupply implements Supply {
     return stocked;
   }
 
-  async take(nodes: readonly NodeSnapshot[], signal: AbortSignal): Promise<Copy | null> {
+  take(nodes: readonly NodeSnapshot[], signal: AbortSignal): Promise<Copy | null> {
     this.#takenMs = Date.now();
-    const copy = await this.#stock.take(() => this.#request.newCopy(nodes, signal));
-    if (copy !== null) this.#wasSent.set(serialOf(copy.mark), true);
-    return copy;
+    return this.#stock.take(() => this.#request.newCopy(nodes, signal));
   }
 
   report(copy: Copy, { response, isFailed, isThrottled }: Exchange): void {
@@ -95,7 +89,6 @@ class LearnedSupply implements Supply {
   async prepare(mark: string, nodes: readonly NodeSnapshot[], signal: AbortSignal): Promise<RequestSpec | null> {
     const { steps } = this.#chain;
     let status: number | string = '–';
-    this.#wasSent.set(serialOf(mark), false);
     const sender = new StepSender(steps, mark, async (step, request) => {
       if (!(await this.#request.takeTurn(signal))) return null;
       const [sentMs, response] = [Date.now(), await fetchStep(step, request, nodes, { signal })];
@@ -108,36 +101,21 @@ class LearnedSupply implements Supply {
     this.#rejectedStep = `${steps[rejected.index]?.noted.label} (${status})`;
     return null;
   }
-
-  /** Leaves only what last steps have stored. Before the first fault, the stock shows what the steps store late. */
-  withoutSteps(reading: Reading): Reading {
-    const { footprint } = this.#chain;
-    if (!this.#hasSeenFault) footprint.learn(reading, new Set(this.#stock.copies.map(({ mark }) => serialOf(mark))));
-    return footprint.subtract(reading, this.#wasSent);
-  }
 }
 
 /** The supplies of a run's requests. */
 export class LearnedSupplies {
   readonly #supplies: LearnedSupply[];
-  readonly #chains: ReadonlyMap<RequestSpec, Chain> | undefined;
 
   constructor(
     requests: readonly RepeatedRequest[],
     chains: ReadonlyMap<RequestSpec, Chain> | undefined,
     context: Context,
   ) {
-    this.#chains = chains;
     this.#supplies = requests.flatMap((request) => {
       const chain = chains?.get(request.spec);
       return chain ? (request.supply = new LearnedSupply(request, chain, context)) : [];
     });
-  }
-
-  /** A write as the recording describes it. Its mark may stand in any step. */
-  describe(spec: RequestSpec): { isMarked: boolean; hasSteps?: true } {
-    const steps = this.#chains?.get(spec)?.steps;
-    return { isMarked: (steps ?? [{ spec }]).some((step) => isMarked(step.spec)), ...(steps && { hasSteps: true }) };
   }
 
   follow(action: Action): void {
@@ -146,9 +124,5 @@ export class LearnedSupplies {
 
   async fillFor(ms: number): Promise<void> {
     for (const supply of this.#supplies) await supply.fillFor(ms);
-  }
-
-  withoutSteps(reading: Reading): Reading {
-    return this.#supplies.reduce((rest, supply) => supply.withoutSteps(rest), reading);
   }
 }

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { ObservedRequest } from '#core/compose/project/requests.ts';
 import { captured } from '#core/compose/workload/captured.testing.ts';
 import type { Captured } from '#core/compose/workload/learned-requests.ts';
-import { operationOf } from '#core/compose/workload/marked-request.ts';
+import { operationOf } from '#core/compose/workload/graphql-operation.ts';
 import { markStep, plainStep } from '#core/compose/workload/write-steps.ts';
 import { REQUEST_LIMITS } from '#core/shared/input/request-spec.ts';
 import { OUTSIDE } from '#core/shared/services/traffic.ts';

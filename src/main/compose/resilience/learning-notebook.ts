@@ -52,6 +52,8 @@ export class Notebook {
   /** When calls left the project. */
   #outsideUs: number[] = [];
   #accessLog: ObservedRequest['command'][] = [];
+  /** By identity. Only a new one can change the labels of others. */
+  #labels = new Map<string, string>();
   /** The labels of the writes beyond the limit. */
   #unlisted: string[] = [];
   readonly #leftOut: Record<LeftOut, number> = {
@@ -100,10 +102,17 @@ export class Notebook {
     this.#remember(noted);
     if (kind !== 'read' && kind !== 'write') return void (this.#leftOut[kind] += 1);
     if (isAuthenticated(captured)) this.#authenticated.set(`${captured.node}:${captured.port}`, captured);
-    if (kind === 'write') return this.#relabel();
+    if (kind === 'write') return this.#addWrite(noted);
     const isFull = [...this.requests.values()].filter((one) => one.kind === kind).length >= REQUESTS_MAX[kind];
     if (isFull && !this.requests.has(label)) this.#leftOut.excess += 1;
     else this.requests.set(label, noted);
+  }
+
+  #addWrite(noted: Noted): void {
+    const label = this.#labels.get(identityOf(this.#writeOf(noted)));
+    if (label === undefined) return this.#relabel();
+    noted.label = label;
+    if (!this.#unlisted.includes(label)) this.requests.set(label, noted);
   }
 
   /** Every capture of a write, except the reads that store. */
@@ -126,6 +135,7 @@ export class Notebook {
     const kept = new Map(known.map((one, index) => [identityOf(one), before[index]]));
     for (const [index, one] of writes.entries())
       one.label = kept.get(identityOf(this.#writeOf(one))) ?? labels[known.length + index] ?? '';
+    this.#labels = new Map(writes.map((one) => [identityOf(this.#writeOf(one)), one.label]));
     const all = [...new Set(writes.map(({ label }) => label))];
     this.#unlisted = all.slice(REQUESTS_MAX.write);
     this.requests.clear();
@@ -147,10 +157,12 @@ export class Notebook {
     this.history.splice(Math.max(0, spare), 1);
   }
 
-  /** Finds the calls of the captures, so far. */
-  attribute(observed: readonly ObservedRequest[]): void {
-    const calls = observed.filter(({ seenBy }) => seenBy === 'caller');
-    for (const noted of this.history) {
+  /** Finds the calls of the captures that have ended since this time. */
+  attribute(observed: readonly ObservedRequest[], sinceUs = 0): void {
+    const recent = this.history.filter(({ captured }) => captured.endUs >= sinceUs);
+    const firstUs = recent[0]?.captured.startUs ?? Infinity;
+    const calls = observed.filter(({ seenBy, askedUs }) => seenBy === 'caller' && askedUs >= firstUs);
+    for (const noted of recent) {
       const { node, startUs, endUs } = noted.captured;
       const during = calls.filter(({ askedUs }) => askedUs >= startUs && askedUs <= endUs);
       if (during.length > this.callsOf(noted).length)

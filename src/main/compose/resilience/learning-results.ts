@@ -12,7 +12,7 @@ import {
   withCredentialsOf,
   type Noted,
 } from '#core/compose/workload/learned-requests.ts';
-import { operationOf } from '#core/compose/workload/marked-request.ts';
+import { operationOf } from '#core/compose/workload/graphql-operation.ts';
 import { chainOf, markStep, plainStep, type MarkedStep } from '#core/compose/workload/write-steps.ts';
 import { hasCredentials, REQUEST_LIMITS, type RequestSpec } from '#core/shared/input/request-spec.ts';
 import { OUTSIDE } from '#core/shared/services/traffic.ts';

@@ -19,7 +19,6 @@ import { Latest } from '../../shared/latest.ts';
 import type { OutsideGuard } from '../outside/outside-guard.ts';
 import { OutsideDeclined } from '../outside/visit.ts';
 import type { CopyAccess } from '../sandbox/copy/copy-service.ts';
-import { openAuditStores } from './audit-stores.ts';
 import type { Chain } from './learned-steps.ts';
 import { startCapture, type Capture, type TapOf } from './learning-capture.ts';
 import { Notebook } from './learning-notebook.ts';
@@ -38,6 +37,7 @@ const NOTHING: LearningState = {
   addresses: [],
   requests: [],
   notes: [],
+  wasAbandoned: false,
   needsLogin: false,
   renewals: 0,
 };
@@ -50,8 +50,6 @@ export type LearnedWorkload = {
   labels: string[];
   /** The steps of those requests that need any. */
   chains: ReadonlyMap<RequestSpec, Chain>;
-  /** Requests through which writes are counted. */
-  reads: RequestSpec[];
   /** Resolves with the same requests under a new login, or with null if there is none. */
   renew(signal: AbortSignal): Promise<RequestSpec[] | null>;
 };
@@ -86,6 +84,8 @@ export class LearningService {
   #phase: LearningState['phase'] = 'idle';
   /** Set while a capture ends for the trial of its reads. An idle phase in between would invite a click that is then lost. */
   #isHandingOver = false;
+  /** Whether the latest capture has ended because its client was gone, as after a reload. */
+  #wasAbandoned = false;
   #addresses: string[] = [];
   /** The project's connections; null until the reads have been tried. */
   #connections: string[] | null = null;
@@ -126,7 +126,7 @@ export class LearningService {
     this.#forgetting.abort();
     this.#renewal?.done(false);
     [this.#forgetting, this.#notebook, this.#connections] = [new AbortController(), new Notebook(), null];
-    [this.#capture, this.#addresses] = [null, []];
+    [this.#capture, this.#addresses, this.#wasAbandoned] = [null, [], false];
     this.#results = new LearningResults(this.#notebook);
     this.#guard.forget();
     this.#enter('idle');
@@ -155,7 +155,6 @@ export class LearningService {
       notes: results.omissions,
       labels: chosen.map(({ steps }) => steps.at(-1)?.noted.label ?? ''),
       chains: new Map(chosen.flatMap(({ spec, chain }) => (chain ? [[spec, chain] as const] : []))),
-      reads: chosen.flatMap(({ lookup }) => lookup ?? []),
       renew: async (signal) => {
         const later = await this.#awaitLogin(signal);
         later?.labelLike(notebook);
@@ -192,9 +191,10 @@ export class LearningService {
       onRequest: (sent: Noted['captured']) => {
         const request = { ...sent, sign: signerOf(sent, secrets) };
         if (request.isInternal) return this.onCaptured?.(request);
+        const known = notebook.requests.size;
         notebook.add(request);
         this.onCaptured?.(request);
-        this.#enter(this.#phase);
+        if (notebook.requests.size !== known) this.#enter(this.#phase);
       },
       onUnreadable: notebook.addUnreadable.bind(notebook),
     };
@@ -220,7 +220,10 @@ export class LearningService {
       // Whoever ends the capture or deletes the copy gets a failure.
       await copy?.closeGateway().catch(() => undefined);
       client.close();
-      if (this.#phase === 'capturing' && !this.#isHandingOver) this.#enter('idle');
+      if (this.#phase === 'capturing' && !this.#isHandingOver) {
+        this.#wasAbandoned = closed.aborted;
+        this.#enter('idle');
+      }
     }
   }
 
@@ -235,7 +238,7 @@ export class LearningService {
     await using visit = await this.#guard.visit(undefined, signal);
     for (let hasEnded = false; !hasEnded;) {
       hasEnded = await Promise.race([ended.then(() => true), delay(REPORTED_WITHIN_MS, false)]);
-      notebook.attribute(calls);
+      notebook.attribute(calls, hasEnded ? 0 : (Date.now() - 4 * REPORTED_WITHIN_MS) * 1_000);
       results.outside = visit.unexpected;
       if (hasEnded) notebook.findStoringReads(calls);
       this.#enter(this.#phase);
@@ -304,7 +307,7 @@ export class LearningService {
       if (requests.length > 0) await untilLogging(client, nodes, signal);
       const startUs = Date.now() * 1_000;
       for (const noted of requests)
-        if (noted.kind === 'write') tried.push([noted, await this.#tryWrite(noted, trials, client, options)]);
+        if (noted.kind === 'write') tried.push([noted, await this.#tryWrite(noted, trials, options)]);
         else if (!(await hasOutsideJob(noted, trials, calls))) tried.push([noted, await trials.read(noted)]);
       await delay(Math.max(0, trials.respondedMs + 2 * REPORTED_WITHIN_MS - Date.now()), undefined, { signal });
       const name = (edge: ServiceEdge): string | null => nameOf(edge, nodes);
@@ -329,17 +332,11 @@ export class LearningService {
     }
   }
 
-  async #tryWrite(
-    write: Noted,
-    trials: Trials,
-    client: Client,
-    { steps = [], storeLogin, outside }: TrialOptions,
-  ): Promise<Trial> {
+  async #tryWrite(write: Noted, trials: Trials, { steps = [], outside }: TrialOptions): Promise<Trial> {
     const { signal } = trials.context;
     await using visit = await this.#guard.visit(outside, signal);
-    const stores = openAuditStores(client, trials.prefix, signal, storeLogin);
     const allowed = [write.label, ...steps, ...this.#results.chosen];
-    const trial = await new WriteTrial(write, { trials, stores, visit, allowed }).run();
+    const trial = await new WriteTrial(write, { trials, visit, allowed }).run();
     const hosts = new Set(visit.callsOf(write.label)?.map(({ host }) => host));
     return {
       ...trial,
@@ -365,7 +362,8 @@ export class LearningService {
     this.#phase = phase;
     const requests = this.#results.list((edge) => nameOf(edge, this.#nodes));
     const login = { needsLogin: this.#renewal !== null, renewals: this.#renewals };
-    this.#state.set({ phase, addresses: this.#addresses, requests, notes: this.#notes(), ...login });
+    const wasAbandoned = this.#wasAbandoned && phase === 'idle';
+    this.#state.set({ phase, addresses: this.#addresses, requests, notes: this.#notes(), wasAbandoned, ...login });
     return this.#state.value;
   }
 

@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { formatTraceparent } from '#algorithms/trace-context.ts';
 import { TRACEPARENT_HEADER } from '#protocol/traces.ts';
 import type { ResilienceMessage } from '#core/compose/resilience/message.ts';
-import { markOf } from '#core/compose/resilience/recording/reading.ts';
+import { markOf } from '#core/compose/resilience/recording/marks.ts';
 import { isThrottled, type HttpResponse } from '#core/compose/resilience/recording/response-classifier.ts';
 import { withCredentialsOf, type Noted } from '#core/compose/workload/learned-requests.ts';
 import { markStep, plainStep, type ChainScope, type MarkedStep } from '#core/compose/workload/write-steps.ts';
@@ -28,8 +28,6 @@ export type Trial = {
   said: ResilienceMessage[];
   /** Set if it works only after other steps. */
   chain?: Chain & { scope: ChainScope };
-  /** A read that shows whether a copy is stored, where no store does. */
-  lookup?: RequestSpec;
 };
 /** `gapMs`: the minimum time between two requests. */
 type Context = { nodes: readonly NodeSnapshot[]; notebook: Notebook; signal: AbortSignal; gapMs: number };
@@ -37,8 +35,8 @@ type Guard = (send: () => Promise<Rejected | null>) => Promise<Rejected | null>;
 
 export class Trials {
   readonly context: Context;
-  /** Differs from every run's prefix, so that an audit does not count these copies. */
-  readonly prefix = `zx${randomInt(36 ** 3, 36 ** 4).toString(36)}`;
+  /** Differs from every run's prefix, so that no copy repeats a mark. */
+  readonly #prefix = `zx${randomInt(36 ** 3, 36 ** 4).toString(36)}`;
   /** When its last request ended. */
   respondedMs = -Infinity;
   #lastSerial = 0;
@@ -58,35 +56,33 @@ export class Trials {
   }
 
   /** Sends whole copies until one is rejected. If a step's session has ended, tries the latest one of the capture. */
-  async repeat(learned: readonly MarkedStep[], guard: Guard): Promise<Trial & { serials: number[] }> {
-    const [steps, traces, serials] = [[...learned], [] as string[], [] as number[]];
+  async repeat(learned: readonly MarkedStep[], guard: Guard): Promise<Trial> {
+    const [steps, traces] = [[...learned], [] as string[]];
     while (traces.length < COPIES) {
-      const { sender, serial, trace } = this.copyOf(steps);
+      const { sender, trace } = this.copyOf(steps);
       const rejected = await guard(async () => (await sender.prepare()) ?? sender.finish());
       if (rejected === null) {
         traces.push(trace);
-        serials.push(serial);
         continue;
       }
       const step = steps[rejected.index] as MarkedStep;
       const later = this.context.notebook.lastAuthenticated(step.captured);
       const mayRenew = learned.includes(step) && later !== step.noted.captured;
       if (!mayRenew || !['session', 'logged-out'].includes(rejected.rejection))
-        return { steps, traces: [], serials, rejected, said: rejected.said };
+        return { steps, traces: [], rejected, said: rejected.said };
       steps[rejected.index] = { ...step, spec: withCredentialsOf(step.spec, later) };
     }
-    return { steps, traces, serials, rejected: null, said: [] };
+    return { steps, traces, rejected: null, said: [] };
   }
 
   /** Only the last step has the trace id. */
-  copyOf(steps: readonly MarkedStep[]): { sender: StepSender; serial: number; trace: string } {
+  copyOf(steps: readonly MarkedStep[]): { sender: StepSender; trace: string } {
     const [serial, trace] = [(this.#lastSerial += 1), randomBytes(16).toString('hex')];
     const traceparent = formatTraceparent({ traceId: trace, parentId: trace.slice(16), sampled: false });
     const send = (step: MarkedStep, request: RequestSpec) =>
       this.#send(step, request, step === steps.at(-1) ? { [TRACEPARENT_HEADER]: traceparent } : {});
     return {
-      sender: new StepSender(steps, markOf(this.prefix, serial), send, this.context.notebook.sawLogout),
-      serial,
+      sender: new StepSender(steps, markOf(this.#prefix, serial), send, this.context.notebook.sawLogout),
       trace,
     };
   }

@@ -118,11 +118,16 @@ test.for([
 
 test('the block holds through a restart, and ends with the run', SLOW, async () => {
   const [mails, worker] = [await logged('provider', 'mail'), `${project.name}-worker-1`];
+  const moreFailures = async (): Promise<void> => {
+    const failures = await logged('worker-1', 'failed');
+    await expect.poll(() => logged('worker-1', 'failed'), PROGRAM_POLL).toBeGreaterThan(failures + 5);
+  };
   await start('/signups', 'block');
   await until(({ progress }) => progress?.step === 'watching');
+  // Only a container that has been seen to call the outside is kept from its work while it starts.
+  await moreFailures();
   await docker('restart', worker);
-  const failures = await logged('worker-1', 'failed');
-  await expect.poll(() => logged('worker-1', 'failed'), PROGRAM_POLL).toBeGreaterThan(failures + 5);
+  await moreFailures();
   expect(await logged('provider', 'mail')).toBe(mails);
   await project.client.call('resilience.stop', undefined);
   expect(await logged('provider', 'mail')).toBe(mails);

@@ -27,18 +27,11 @@ const DECOMPRESSORS = new Map<string, (bytes: Buffer, options: { maxOutputLength
   ['zstd', zstdDecompressSync],
 ]);
 
-type SharedPace = {
-  takeTurn(signal: AbortSignal): Promise<boolean>;
-  adaptPace(response: HttpResponse, sentMs: number): void;
-};
-
 export class ProjectRequest {
   readonly spec: RequestSpec;
   readonly target: RequestTarget;
   /** The service that receives it, or `HOST`. */
   readonly service: string;
-  /** For a request of `--read`: the repeated request to the same service, whose pace it shares. */
-  pace: SharedPace | undefined;
 
   constructor(spec: RequestSpec, target: RequestTarget, nodes: readonly NodeSnapshot[]) {
     [this.spec, this.target] = [spec, target];

@@ -17,7 +17,7 @@ import { checkOptions } from '#core/compose/resilience/formats/finding-rows.ts';
 import { fixLine, reportText, retestLines } from '#core/compose/resilience/formats/report-text.ts';
 import { checksOf, weaknessesOf, type ResilienceReport } from '#core/compose/resilience/result/report.ts';
 import { joinMessages } from '#core/compose/resilience/texts/texts.ts';
-import { callsIn, eventsOf, reportOf } from './recordings.testing.ts';
+import { eventsOf, reportOf } from './recordings.testing.ts';
 
 const baselineOf = (report: ResilienceReport) => readBaseline(Buffer.from(baselineText(report)), 'base.json');
 
@@ -87,18 +87,9 @@ test('a client that gave up during a long restart is not fixed by a short one', 
   });
 });
 
-test('a repeated write is not fixed because its writes are no longer recognized', () => {
-  const events = eventsOf('orders-write-twice');
-  for (const call of callsIn(events)) if (call.write === 'once') call.write = 'idempotent';
-  expect(retest(reportOf('orders-write-twice'), replay(events))).toMatchObject({
-    remaining: ['repeated-write'],
-    fixed: 0,
-  });
-});
-
 test('a weak spot is not fixed by a crash that hides it', () => {
-  const before = reportOf('orders-false-200');
-  expect(retest(before, reportOf('orders-crash'))).toMatchObject({ remaining: ['false-success', 'crashes'], fixed: 0 });
+  const before = reportOf('orders-pool-leak');
+  expect(retest(before, reportOf('orders-crash'))).toMatchObject({ remaining: ['pool-leak', 'crashes'], fixed: 0 });
 });
 
 test('a retest keeps the warnings about requests that it did not send again', () => {

@@ -1,7 +1,6 @@
 /** Verdicts on recorded runs of bugs and their fixes. Most are cases of bench/public-bugs. */
 import { expect, test } from 'vitest';
 import { edgeText } from '#core/compose/resilience/edge.ts';
-import { reportText } from '#core/compose/resilience/formats/report-text.ts';
 import { checksOf, weaknessesOf } from '#core/compose/resilience/result/report.ts';
 import { recordingsIn, reportOf } from './recordings.testing.ts';
 
@@ -15,9 +14,6 @@ const EXPECTED: Record<string, string[]> = {
   // Celery beat with the suggested socket timeout. Its next call is reported only after the fault.
   'celery-beat-new': [],
   'axios-body-timeout-new': [],
-  // The library adds three jobs of its own, which are no repeated writes.
-  'pg-boss-stop-old': ['worker stop: lost-work.stuck'],
-  'pg-boss-stop-new': [],
   // Its backoff grows by 2 ms with each attempt, on an overloaded machine.
   'ioredis-resubscribe-new': [],
 };
@@ -32,10 +28,4 @@ test.each(recordingsIn('pairs'))('%s', (name) => {
 
 test('a missing timeout does not hide the request that a reset strands', () => {
   expect(weaknessesOf(reportOf('pairs/fetch-half-body-old'))).toMatchObject([{ fault: 'cut' }]);
-});
-
-test('stuck jobs get advice about the worker’s stop, not about an outbox', () => {
-  expect(reportText(reportOf('pairs/pg-boss-stop-old'), { width: 300 })).toMatch(
-    /Fix: +On the stop signal, take no more jobs/,
-  );
 });

@@ -14,7 +14,7 @@ function restartsAfter(events: RecordedEvent[]): string[] {
   const run = new Run();
   for (const event of events) run.assessment.add(event);
   run.nowMs = events.at(-1)?.atMs ?? NaN;
-  const job = jobOf(run.assessment.normal ?? expect.unreachable(), 'kill', [{ from: 'celery', to: 'celery', port: 0 }]);
+  const job = jobOf(run.assessment.normal ?? expect.unreachable(), 'stop', [{ from: 'celery', to: 'celery', port: 0 }]);
   const healedMs = timeOf(events, 'healed');
   const abnormal = abnormalIn(run, job, healedMs);
   expect(abnormal).not.toEqual([]);

@@ -11,7 +11,7 @@ import {
   parseRecording,
   RECORDING_BYTES_MAX,
   trailerLine,
-} from '#core/compose/resilience/recording/recording-text.ts';
+} from '#core/compose/resilience/formats/recording-text.ts';
 
 /** The newest recordings are kept, within both limits. */
 const KEPT = { count: 10, bytes: 100 * 1_048_576 };

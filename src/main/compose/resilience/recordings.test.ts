@@ -15,18 +15,16 @@ const EXPECTED: Record<string, string[]> = {
   'orders-none': [],
   'orders-crash': ['api → db crashes'],
   'orders-drops-on-stop': ['api drops-requests'],
-  'orders-false-200': ['api → db false-success'],
   'orders-ignores-stop': ['api ignores-stop'],
   'orders-needs-db-at-start': ['api fails-at-start'],
   'orders-no-timeout': ['api → db no-timeout'],
   'orders-pool-leak': ['api → db pool-leak'],
-  'orders-write-twice': ['api → db repeated-write'],
   'orders-on-host': [],
   'minority-none': [],
   'minority-storm': ['web → store retry-storm'],
   'minority-stuck-job': ['web → store no-timeout'],
   'minority-tight-timeout': ['web → store fails-when-slow'],
-  // Ten services on PostgreSQL, MongoDB, Redis and HTTP, each with one model-written defect. `checkout` has timeouts, but
+  // Ten services on PostgreSQL, MongoDB, Redis and HTTP, each with one model-written defect, of which two are in their data. `checkout` has timeouts, but
   // leaves a socket open after one. `leaderboard` crashed just before its `start`.
   ten: [
     'catalog fails-at-start',
@@ -36,11 +34,7 @@ const EXPECTED: Record<string, string[]> = {
     'quotes → partner no-timeout',
     'reports ignores-stop',
     'shipping drops-requests',
-    'signup → partner false-success',
     'stock → partner retry-storm',
-    'wallet → mongo repeated-write',
-    'signup → partner hung?',
-    'signup → partner cut?',
     'leaderboard start?',
   ],
   // Prometheus with Alertmanager and two exporters, unmodified.
@@ -68,19 +62,14 @@ const EXPECTED: Record<string, string[]> = {
   'pre-stop-sleep': ['api drops-requests'],
   // Bugs from public reports, rebuilt with pg, knex, ioredis and axios-retry.
   'public-bugs': [
-    'commit → db3 false-success',
-    'counter → redis repeated-write',
     'crash → db1 crashes',
     'late fails-at-start',
     'leak → db1 pool-leak',
     'listener → db2 no-recovery',
-    'retrier → ledger repeated-write',
     'stopper drops-requests',
-    'swallow → db3 false-success',
-    'swallow → db3 hung?',
   ],
   'public-bugs-fixed': ['swallow start?'],
-  // Caddy, HAProxy and nginx. `two` is nginx with `non_idempotent`, and `name` has a fixed upstream name.
+  // Caddy, HAProxy and nginx. `name` has a fixed upstream name.
   proxies: [
     'caddy → c no-timeout',
     'fcgi → php no-timeout',
@@ -89,8 +78,6 @@ const EXPECTED: Record<string, string[]> = {
     'name fails-at-start',
     'rc → tcp no-timeout',
     'tcp → redis no-timeout',
-    'two → b1 repeated-write',
-    'two → b2 repeated-write',
   ],
   // TLS on both sides of nginx. At its stop, it still waits for a request of the fault before.
   tls: ['nginx → api no-timeout', 'nginx stop?'],

@@ -140,3 +140,18 @@ test('does not start without a project, or while faults are active', async () =>
     expect(runs).toEqual([]);
   }
 });
+
+test("a project's report comes back when it is opened after another", async () => {
+  const snapshot = { ...SHOP };
+  const { handlers, until, resolve } = keeperOf(snapshot, {
+    'resilience.report': { ...REPORT, project: 'blog', startedAtMs: 7 },
+  });
+  await handlers['resilience.start'](START);
+  resolve(REPORT);
+  await until(({ progress }) => progress === null);
+  for (const name of ['blog', 'shop']) {
+    snapshot.project = { ...SHOP.project, name };
+    await handlers['resilience.recall'](undefined);
+    expect(await until(() => true)).toMatchObject({ project: name, report: { project: name } });
+  }
+});

@@ -57,6 +57,7 @@ export class ResilienceService {
         await this.close();
         return null;
       },
+      'resilience.recall': () => this.#recall(),
       'resilience.follow': (_, signal) => this.#follow(signal),
       'resilience.list': () => (this.#restored ??= this.#restore()).then(() => this.#saved.list()),
       'resilience.read': ({ startedAtMs }) => this.#saved.read(startedAtMs),
@@ -87,6 +88,22 @@ export class ResilienceService {
       failure: null,
       ...(followsLinks && report.requests?.length && { mayHaveFollowedLinks: true }),
     });
+  }
+
+  async #recall(): Promise<null> {
+    await (this.#restored ??= this.#restore());
+    const client = this.#connect();
+    const { project } = await client.call('cluster.picture', undefined).finally(() => client.close());
+    const before = this.#state.value;
+    if (project === null || before?.project === project.name) return null;
+    const runs = await this.#saved.readAll();
+    const report = runs
+      .filter((one) => one.project === project.name)
+      .reduceRight<ResilienceReport | null>((earlier, run) => mergeReports(earlier, run), null);
+    // A run may have begun meanwhile. A saved run does not say whether its requests were the user's choice.
+    if (report !== null && this.#state.value === before && !this.isRunning)
+      this.#state.set({ project: project.name, progress: null, report, failure: null, mayHaveFollowedLinks: true });
+    return null;
   }
 
   /** Ends the run; resolves when the project is restored. */
@@ -154,6 +171,7 @@ export class ResilienceService {
           this.#update({ progress, run: { ...run, report: null } });
         },
       });
+      if (start.reads?.length) result.notes.push(message('resilience.note.reads-untested'));
       run.report = withFixes(previous, copy === undefined ? result : onCopy(result));
       // A run that was stopped before its first verdict does not change the last report.
       if (result.end !== 'stopped' || result.leftWorking === false || coverageOf(result).judged > 0) {

@@ -15,7 +15,6 @@ import type { ResilienceReport } from '#core/compose/resilience/result/report.ts
 import { lockForRun } from '../../shared/store/project-lock.ts';
 import type { OutsideGuard } from '../outside/outside-guard.ts';
 import { guardRun, type RunOptions } from './guarded-run.ts';
-import { AuditCounter } from './audit-counter.ts';
 import { awaitReady } from './await-ready.ts';
 import { Effects } from './effects.ts';
 import { findRequests } from './find-requests.ts';
@@ -24,7 +23,7 @@ import { readLogs } from './log-reader.ts';
 import { LearnedLogin } from './learned-login.ts';
 import { LearnedSupplies } from './learned-supply.ts';
 import type { LearnedWorkload } from './learning-service.ts';
-import { readRequestsOf, startTraffic, type Project, type TrafficOptions } from './synthetic-traffic.ts';
+import { startTraffic, type Project, type TrafficOptions } from './synthetic-traffic.ts';
 import { recordingObserver } from './synthetic-traffic-observer.ts';
 
 /** The runner looks at the traffic this often, and whenever an effect has ended. */
@@ -44,9 +43,9 @@ export type ResilienceOptions = RunnerOptions & {
   requests: readonly (string | RequestSpec)[];
   /** Further requests, whose login can be renewed. */
   learned?: LearnedWorkload | null;
-  /** Requests through which the audit counts writes, such as `GET web:8000/orders?q={value}`. */
+  /** Requests that show data outside the stores. The report says that this data is not tested. */
   reads?: readonly (string | RequestSpec)[] | undefined;
-  /** Destinations that the audit leaves out, such as `db: events`. */
+  /** Tables and keys that experiments do not compare, such as `db: events`. */
   ignoredDestinations?: readonly string[] | undefined;
   expected?: TrafficOptions['expected'];
   rate?: TrafficOptions['rate'];
@@ -118,49 +117,23 @@ export async function runResilience(options: ResilienceOptions): Promise<Resilie
 
 /** Starts the user's requests, and returns what executes the runner's effects on them and on the project. */
 async function startWorkload(
-  {
-    client,
-    requests,
-    expected,
-    rate,
-    arrivalMs,
-    reads = [],
-    storeLogin,
-    ignoredDestinations = [],
-    learned,
-    signal,
-    prefix,
-    isHeld = () => false,
-  }: RunOptions,
+  { client, requests, expected, rate, learned, signal, prefix, isHeld = () => false }: RunOptions,
   project: Project,
   recorder: Recorder,
   record: (...events: Input[]) => void,
 ): Promise<Effects> {
-  const lookups = readRequestsOf([...reads, ...(learned?.reads ?? [])], (await project.snapshot()).nodes);
-  const counter = new AuditCounter(client, lookups, project.closed, storeLogin, prefix);
-  const observer = { ...recordingObserver(recorder, counter, record), isHeld };
+  const observer = { ...recordingObserver(recorder, prefix, record), isHeld };
   const traffic = await startTraffic(project, requests, observer, { expected, rate });
   recorder.targets = traffic.requests.map(({ target }) => target);
-  for (const lookup of lookups) lookup.pace = traffic.requests.find(({ target }) => target.service === lookup.service);
   const ended = AbortSignal.any([signal, project.closed]);
   const nodes = async () => (await project.snapshot()).nodes;
   const supplies = new LearnedSupplies(traffic.requests, learned?.chains, { nodes, signal: ended, record });
-  counter.withoutSteps = (reading) => supplies.withoutSteps(reading);
-  const writers = traffic.requests.flatMap(({ isWrite, spec }, own) =>
-    isWrite ? { own, ...supplies.describe(spec) } : [],
-  );
+  const writers = traffic.requests.flatMap(({ isWrite }, own) => (isWrite ? own : []));
   if (writers.length > 0)
-    record({
-      type: 'audit',
-      atMs: Date.now(),
-      prefix: counter.prefix,
-      requests: writers,
-      ignored: [...ignoredDestinations],
-      ...(arrivalMs !== undefined && { arrivalMs }),
-    });
+    record({ type: 'writers', atMs: Date.now(), requests: writers, ...(learned?.chains.size && { hasSteps: true }) });
   const onExpiring = (): void => record({ type: 'login-expiring' });
   const login = learned ? new LearnedLogin(learned, traffic, ended, onExpiring) : null;
-  return new Effects({ client, signal: ended, recorder, traffic, counter, login, supplies, record });
+  return new Effects({ client, signal: ended, recorder, traffic, login, supplies, record });
 }
 
 /** Records the captures and the journal until `closed`, and the containers' memory at the start. */

@@ -37,10 +37,13 @@ export class SavedRuns {
   }
 
   /** The newest first. */
-  async list(): Promise<SavedRun[]> {
+  async readAll(): Promise<ResilienceReport[]> {
     const reports = await Promise.all((await this.#starts()).map((start) => this.read(start)));
-    return reports.flatMap((report) => {
-      if (report === null) return [];
+    return reports.filter((report) => report !== null);
+  }
+
+  async list(): Promise<SavedRun[]> {
+    return (await this.readAll()).map((report) => {
       const { project, startedAtMs, tookMs, end = 'complete' } = report;
       return { project, startedAtMs, tookMs, end, headline: headlineParts(report) };
     });

@@ -5,7 +5,8 @@ import { formatTraceparent } from '#algorithms/trace-context.ts';
 import { messageOf } from '#protocol/errors.ts';
 import { TRACEPARENT_HEADER } from '#protocol/traces.ts';
 import { hasCredentials, splitAddress, type RequestSpec } from '#core/shared/input/request-spec.ts';
-import { isWrite, operationOf, withMark } from '#core/compose/workload/marked-request.ts';
+import { operationOf } from '#core/compose/workload/graphql-operation.ts';
+import { isWrite, withMark } from '#core/compose/workload/marked-request.ts';
 import type { ObservedRequest } from '#core/compose/project/requests.ts';
 import { OUTSIDE } from '#core/shared/services/traffic.ts';
 import { HOST } from '#core/compose/resilience/edge.ts';
@@ -63,7 +64,7 @@ export type Observer = {
 /** What all requests of a run share. `expected`: texts of the responses of successful writes. */
 export type Sending = { observer: Partial<Observer>; pacer: Pacer; expected: readonly string[] };
 
-type Details = ResponseFlags & { startMs: number; traceId: string; isRepeat?: true };
+type Details = ResponseFlags & { startMs: number; traceId: string };
 
 /** One copy of a request, ready to be sent. `mark` is empty for a read. */
 export type Copy = { readonly mark: string; readonly spec: RequestSpec };
@@ -77,8 +78,6 @@ export type Supply = {
   readonly isDue: boolean;
   /** Runs the earlier steps with this mark, and returns the last step, complete; null if a step failed. */
   prepare(mark: string, nodes: readonly NodeSnapshot[], signal: AbortSignal): Promise<RequestSpec | null>;
-  /** Prepares copies until `count` are in stock or one fails. Returns how many are. */
-  fill(count: number): Promise<number>;
   take(nodes: readonly NodeSnapshot[], signal: AbortSignal): Promise<Copy | null>;
   report(copy: Copy, exchange: Exchange): void;
 };
@@ -90,13 +89,12 @@ export class RepeatedRequest {
   /** All repetitions share its trace id prefix, so that they can be found in the captured traffic. */
   readonly target: OwnTarget;
   readonly isWrite: boolean;
-  /** While above 0, it is sent in quick succession, this many copies at a time. */
-  haste = 0;
+  /** While set, it is sent in quick succession. */
+  isHurried = false;
   /** While set, it is not repeated. A write begins so. */
   isPaused: boolean;
   supply: Supply | null = null;
   readonly classifier: ResponseClassifier;
-  readonly #sent = new WeakSet<Copy>();
   readonly #writes = new WeakMap<Copy, ReturnType<Observer['onWrite']> | undefined>();
   readonly #inFlight = new Map<AbortController, Promise<unknown>>();
   #responses: (OwnRequest['responses'][number] & { atMs: number; latencyMs: number })[] = [];
@@ -176,13 +174,13 @@ export class RepeatedRequest {
     });
   }
 
-  /** Waits until the pace allows `count` requests. False if it never will. */
-  async takeTurn(signal: AbortSignal, count = 1): Promise<boolean> {
+  /** Waits until the pace allows a request. False if it never will. */
+  async takeTurn(signal: AbortSignal): Promise<boolean> {
     for (let waitMs; (waitMs = this.#pacer.waitMs(Date.now())) > 0;) {
       if (waitMs === Infinity || signal.aborted) return false;
       await delay(waitMs, undefined, { signal }).catch(() => undefined);
     }
-    this.#pacer.take(Date.now(), count);
+    this.#pacer.take(Date.now());
     return true;
   }
 
@@ -211,21 +209,6 @@ export class RepeatedRequest {
   /** A copy with a new mark: the oldest in stock, or one that is prepared now. Null if one of its steps failed. */
   async prepare(nodes: readonly NodeSnapshot[], signal: AbortSignal): Promise<Copy | null> {
     return this.supply ? this.supply.take(nodes, signal) : this.newCopy(nodes, signal);
-  }
-
-  /** Sends these copies at the same moment, also while paused. A copy can be sent any number of times. Never rejects. */
-  async sendAtOnce(
-    copies: readonly Copy[],
-    nodes: readonly NodeSnapshot[],
-    signal: AbortSignal,
-    nodesByCopy: (readonly NodeSnapshot[])[] = [],
-  ): Promise<Exchange[]> {
-    if (!(await this.takeTurn(signal, copies.length))) return [];
-    return Promise.all(
-      copies.map((copy, index) =>
-        this.#track((disconnect) => this.#exchange(copy, nodesByCopy[index] ?? nodes, signal, disconnect)),
-      ),
-    );
   }
 
   /** Resolves when no repetition is in flight. Those that still hang after `DRAIN_MS` are closed. */
@@ -261,8 +244,7 @@ export class RepeatedRequest {
     signal: AbortSignal,
     disconnect: AbortController,
   ): Promise<Exchange> {
-    const [sentMs, startMs, isRepeat] = [performance.now(), Date.now(), this.#sent.has(copy)];
-    this.#sent.add(copy);
+    const [sentMs, startMs] = [performance.now(), Date.now()];
     let timer = setTimeout(() => disconnect.abort(), TIMEOUT_MS);
     const traceId = this.target.tracePrefix + randomHex(12);
     const end = this.#begin(traceId);
@@ -298,7 +280,7 @@ export class RepeatedRequest {
     clearTimeout(timer);
     const flags = response && this.#classify(response, copy.mark);
     if (flags?.isFailed) this.#failedMs = [...this.#failedMs.slice(1 - RESPONSES_KEPT), Date.now()];
-    const details = { startMs, traceId, ...flags, ...(isRepeat && { isRepeat }) };
+    const details = { startMs, traceId, ...flags };
     if (!isRefused) this.#writes.get(copy)?.end(response?.status ?? null, location, details);
     if (response !== null && !this.isWrite) this.#observer.onRead?.(this, response, details);
     if (response !== null) this.adaptPace(response, startMs);

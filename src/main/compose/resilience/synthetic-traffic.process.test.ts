@@ -9,7 +9,6 @@ import { parseHar } from '#core/compose/workload/har-requests.ts';
 import type { RequestSpec } from '#core/shared/input/request-spec.ts';
 import { checkRequest } from '#core/compose/resilience/facts/preflight.ts';
 import type { RecordedEvent } from '#core/compose/resilience/recording/events.ts';
-import { markOf } from '#core/compose/resilience/recording/reading.ts';
 import { Recorder } from '#core/compose/resilience/recording/recorder.ts';
 import type { ClusterSnapshot } from '#core/shared/state/cluster-snapshot.ts';
 import { retryAfterMs } from './retry-after.ts';
@@ -32,13 +31,7 @@ async function openProject() {
   const nextRequest = async () => (await once(server, 'request')) as [http.IncomingMessage, http.ServerResponse];
   const record = async (inputs: string[], options?: TrafficOptions) => {
     const [events, recorder] = [[] as RecordedEvent[], new Recorder()];
-    let lastSerial = 0;
-    const beginWrite = (own: number, serial = ++lastSerial) => ({
-      mark: markOf('zqtest', serial),
-      end: (status: number | null) =>
-        ({ type: 'write', atMs: 0, startMs: 0, own, serial, status, location: null }) as const,
-    });
-    const observer = recordingObserver(recorder, { prefix: 'zqtest', beginWrite }, (...more) => events.push(...more));
+    const observer = recordingObserver(recorder, 'zqtest', (...more) => events.push(...more));
     const traffic = await startTraffic(
       { snapshot: async () => snapshot, closed: closing.signal },
       inputs,
@@ -116,14 +109,14 @@ const WRITE = 'POST web:80/notes?text={value}';
 
 test('a compressed body is read, and the recording gets only the result', async () => {
   const { server, record, nodes, signal } = await openProject();
-  const bodies = { POST: '{"errors":[{"message":"s3cret"}]}', GET: `s3cret ${markOf('zqtest', 1)}` };
+  const bodies = { POST: '{"errors":[{"message":"s3cret"}]}', GET: 's3cret' };
   server.on('request', ({ method }, response) =>
     response.writeHead(200, { 'content-encoding': 'gzip' }).end(gzipSync(bodies[method as 'GET'])),
   );
   const { events, traffic, request } = await record([WRITE, 'GET web:80/notes']);
   for (const one of traffic.requests) await one.send(nodes, signal);
   expect(events.find(({ type }) => type === 'write')).toMatchObject({ status: 200, isFailed: true });
-  expect(events.at(-1)).toMatchObject({ type: 'read', own: 1, body: 1, shown: [1], marks: 1 });
+  expect(events.at(-1)).toMatchObject({ type: 'read', own: 1, body: 1 });
   expect(JSON.stringify(events)).not.toContain('s3cret');
   expect(checkRequest(request.evidenceSince(0), null).warning?.text).toBe('resilience.preflight.failed');
 });
@@ -164,20 +157,6 @@ test.each([
   await request.send(nodes, signal);
   expect(events.findLast((event) => event.type === 'write')?.isThrottled).toBe(expected);
   expect(events.some(({ type }) => type === 'paced')).toBe(expected === true);
-});
-
-test('the regular copies of a write keep their interval, while reads go on', async () => {
-  const { server, record } = await openProject();
-  const [methods, thirdRead] = [[] as string[], Promise.withResolvers<void>()];
-  server.on('request', ({ method = '' }, response) => {
-    methods.push(method);
-    response.end();
-    if (methods.filter((one) => one === 'GET').length === 3) thirdRead.resolve();
-  });
-  const { traffic, request } = await record([WRITE, 'GET web:80/notes']);
-  [traffic.writeIntervalMs, request.isPaused] = [3_600_000, false];
-  await thirdRead.promise;
-  expect(methods.filter((one) => one === 'POST')).toHaveLength(1);
 });
 
 test.each([

@@ -20,18 +20,12 @@ const MAX_ROUND_MS = 800;
 const JITTER = 0.2;
 /** Hurried requests wait for each other above this number, so that no queue grows in the service. */
 const HURRIED_IN_FLIGHT = 8;
-/** While writes are sent one at a time, a request that hangs holds back the next for this long. */
-const HANGING_MS = 2_000;
 
 export type SyntheticTraffic = {
   requests: RepeatedRequest[];
   warnings: PreflightMessage[];
   expected: readonly string[];
   pacer: Pacer;
-  /** While set, no request overlaps a write, and each write begins at least this long after the end of the last. */
-  writeGapMs: number | null;
-  /** The least time between the regular copies of each write. */
-  writeIntervalMs: number;
 };
 export type TrafficOptions = {
   /** Texts of which the response of each successful write contains one. */
@@ -44,7 +38,7 @@ export type Project = { snapshot(): Promise<ClusterSnapshot>; closed: AbortSigna
 const specsOf = (inputs: readonly (string | RequestSpec)[]): RequestSpec[] =>
   inputs.flatMap((input) => (typeof input === 'string' ? parseRequests(input) : input));
 
-/** The requests of `--read`. Throws `bad-usage` if one does not go to the project. */
+/** Throws `bad-usage` if one does not go to the project. */
 export const readRequestsOf = (
   inputs: readonly (string | RequestSpec)[],
   nodes: readonly NodeSnapshot[],
@@ -118,7 +112,7 @@ export function selectRequests(
       values: { used: used.length, count: fromHar.length },
     });
   const { expected, pacer } = sending;
-  return { requests: [...explicit, ...used], warnings, expected, pacer, writeGapMs: null, writeIntervalMs: 0 };
+  return { requests: [...explicit, ...used], warnings, expected, pacer };
 }
 
 /** Ends the observation. Throws `bad-usage` if an expected text was in no response, since it could then decide nothing. */
@@ -139,10 +133,6 @@ class Rounds {
   readonly #traffic: SyntheticTraffic;
   readonly #pacer: Pacer;
   #nodes: readonly NodeSnapshot[];
-  /** Resolves when each request so far has ended or hangs. */
-  #quiet: Promise<unknown> = Promise.resolve();
-  readonly #sentMs = new Map<RepeatedRequest, number>();
-  #writtenMs = -Infinity;
   #hurriedTurn = 0;
 
   constructor(project: Project, traffic: SyntheticTraffic, nodes: readonly NodeSnapshot[]) {
@@ -157,13 +147,9 @@ class Rounds {
       // Stagger the requests, so that they do not overload the project and each one's downstream calls can be told apart
       // by time.
       for (const request of this.#traffic.requests) {
-        const writeGapMs = request.isWrite && this.#isDue(request) ? this.#traffic.writeGapMs : null;
-        if (writeGapMs !== null)
-          await Promise.all([this.#quiet, this.#sleep(this.#writtenMs + writeGapMs - Date.now())]);
         for (let waitMs; (waitMs = this.#pacer.waitMs(Date.now())) > 0;) await this.#sleep(Math.min(waitMs, ROUND_MS));
         const dueMs = performance.now() + pauseAfter(request) * (1 + JITTER * (2 * Math.random() - 1));
-        if (this.#isDue(request) && request.supply?.isDue !== false) this.#send(request);
-        if (writeGapMs !== null) this.#writtenMs = await this.#quiet.then(() => Date.now());
+        if (!request.isPaused && request.supply?.isDue !== false) this.#send(request);
         do {
           await this.#sleep(Math.min(dueMs - performance.now(), 2 * MIN_GAP_MS));
           this.#hurry();
@@ -174,24 +160,15 @@ class Rounds {
     }
   }
 
-  #isDue(request: RepeatedRequest): boolean {
-    const intervalMs = request.isWrite ? this.#traffic.writeIntervalMs : 0;
-    return !request.isPaused && performance.now() - (this.#sentMs.get(request) ?? -Infinity) >= intervalMs;
-  }
-
   #hurry(): void {
-    const hurried = this.#traffic.requests.filter(({ haste, isPaused }) => haste > 0 && !isPaused);
+    const hurried = this.#traffic.requests.filter(({ isHurried, isPaused }) => isHurried && !isPaused);
     const next = hurried[(this.#hurriedTurn += 1) % hurried.length];
-    const room = HURRIED_IN_FLIGHT - hurried.reduce((sum, { inFlight }) => sum + inFlight, 0);
-    for (let copy = 0; next !== undefined && copy < Math.min(room, next.haste); copy += 1)
-      if (this.#pacer.waitMs(Date.now()) === 0) this.#send(next);
+    const inFlight = hurried.reduce((sum, request) => sum + request.inFlight, 0);
+    if (next !== undefined && inFlight < HURRIED_IN_FLIGHT && this.#pacer.waitMs(Date.now()) === 0) this.#send(next);
   }
 
   #send(request: RepeatedRequest): void {
-    this.#sentMs.set(request, performance.now());
-    const sent = request.send(this.#nodes, this.#project.closed).catch(() => undefined);
-    const settled = Promise.race([sent, delay(HANGING_MS, undefined, { ref: false })]);
-    this.#quiet = this.#quiet.then(() => settled);
+    request.send(this.#nodes, this.#project.closed).catch(() => undefined);
   }
 
   #sleep(ms: number): Promise<void> {

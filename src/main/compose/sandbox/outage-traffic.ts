@@ -1,5 +1,5 @@
 /** Chooses the learned requests that run continuously during a sandbox's outages. */
-import type { Experiments } from '#core/compose/resilience/experiments/experiments.ts';
+import type { Experiments } from '#core/compose/resilience/experiments/judge/experiments.ts';
 import { connectionKey } from '#core/compose/resilience/edge.ts';
 import type { SandboxOptions } from './sandbox-service.ts';
 
@@ -12,7 +12,7 @@ export const CHOSEN_MAX = 3;
  * `labels` has the learned request of each write that may run. Without `experiments`, the first ones are chosen.
  */
 export async function chooseTraffic(
-  { client, signal, rate, storeLogin, sandbox: { preferred = [] } }: SandboxOptions,
+  { client, signal, rate, sandbox: { preferred = [] } }: SandboxOptions,
   experiments: Experiments | null,
   labels: readonly (string | undefined)[],
 ): Promise<void> {
@@ -32,11 +32,7 @@ export async function chooseTraffic(
     if (tried.size >= TRIED_MAX || chosen >= CHOSEN_MAX) return;
     if (tried.has(label) || (chosen > 0 && [...reach].every((connection) => reached.has(connection)))) continue;
     tried.add(label);
-    const { requests } = await client.call(
-      'learning.choose',
-      { label, isChosen: true, steps, storeLogin, rate },
-      { signal },
-    );
+    const { requests } = await client.call('learning.choose', { label, isChosen: true, steps, rate }, { signal });
     if (!requests.some((one) => one.label === label && one.isChosen)) continue;
     chosen += 1;
     for (const connection of reach) reached.add(connection);

@@ -1,56 +1,48 @@
-/** The order of a sandbox's experiments. The quick faults come first, so that most findings come early. */
+/** The order of a sandbox's experiments. Every write is sent twice before any is cut, so that a stopped run has reached them all. */
 import { messageOf } from '#protocol/errors.ts';
-import { requestsOf } from '#core/compose/resilience/experiments/conditions.ts';
-import { errorStatusPlansOf, ignoredStatusesOf } from '#core/compose/resilience/experiments/error-statuses.ts';
-import { checkCutOf, readCutsOf, repeatedReadCutOf } from '#core/compose/resilience/experiments/failed-reads.ts';
-import { mayFollow, type TimedCall } from '#core/compose/resilience/experiments/late-jobs.ts';
-import { mayLockOut } from '#core/compose/resilience/experiments/left-locks.ts';
-import { pairsOf, unpreparedPairsOf } from '#core/compose/resilience/experiments/pairs.ts';
-import { ARRIVAL_MS, endsProcess, RESPONSE_TIMEOUT_MS } from '#core/compose/resilience/experiments/patience.ts';
-import { cacheCutsOf, invalidationCutsOf } from '#core/compose/resilience/experiments/cache-points.ts';
-import { killsOf } from '#core/compose/resilience/experiments/kill-points.ts';
+import { requestsOf } from '#core/compose/resilience/experiments/report/conditions.ts';
+import { errorStatusPlansOf } from '#core/compose/resilience/experiments/cases/error-statuses.ts';
+import { checkCutOf, readCutsOf, repeatedReadCutOf } from '#core/compose/resilience/experiments/cases/failed-reads.ts';
+import { mayFollow, type TimedCall } from '#core/compose/resilience/experiments/waiting/late-jobs.ts';
+import { outagesOf } from '#core/compose/resilience/experiments/cases/outage-points.ts';
+import { pairsOf, unpreparedPairsOf } from '#core/compose/resilience/experiments/cases/pairs.ts';
+import { ARRIVAL_MS } from '#core/compose/resilience/experiments/waiting/patience.ts';
+import { RESPONSE_TIMEOUT_MS } from '#core/compose/resilience/experiments/model/times.ts';
+import { cacheCutsOf, invalidationCutsOf } from '#core/compose/resilience/experiments/cases/cache-points.ts';
+import { busyKillsOf, killsOf } from '#core/compose/resilience/experiments/cases/kill-points.ts';
+import { cursorHoldsOf, delaysOf } from '#core/compose/resilience/experiments/cases/hold-points.ts';
+import { cutsOf, errorsOf, repeatedCutOf } from '#core/compose/resilience/experiments/cases/cut-points.ts';
+import { firstDeliveriesOf, needsOtherDeliveries } from '#core/compose/resilience/experiments/cases/redeliveries.ts';
+import { lagsOf } from '#core/compose/resilience/experiments/cases/replicas.ts';
 import {
-  cursorHoldsOf,
-  cutsOf,
-  delaysOf,
-  errorsOf,
-  repeatedCutOf,
-} from '#core/compose/resilience/experiments/points.ts';
-import { firstDeliveriesOf, needsOtherDeliveries } from '#core/compose/resilience/experiments/redeliveries.ts';
-import { mayRenewKey } from '#core/compose/resilience/experiments/renewed-keys.ts';
-import { lagsOf } from '#core/compose/resilience/experiments/replicas.ts';
-import {
-  callsInDoubtOf,
-  encryptedEdgesOf,
   failingInRaces,
-  gappedNumbersOf,
   idleEditsOf,
   infallibleStoresOf,
-  optionalStepsOf,
-  orderedDeliveriesOf,
   strandedByCuts,
-  uncomparedTablesOf,
-  unguardedTransitionsOf,
-} from '#core/compose/resilience/experiments/run-notes.ts';
-import { gapProbeOf } from '#core/compose/resilience/experiments/sequences.ts';
-import { readsShowing } from '#core/compose/resilience/experiments/stale-reads.ts';
-import { listOf } from '#core/compose/resilience/experiments/write-results.ts';
+} from '#core/compose/resilience/experiments/report/run-notes.ts';
+import { gapProbeOf } from '#core/compose/resilience/experiments/noise/sequences.ts';
+import { readsShowing } from '#core/compose/resilience/experiments/cases/stale-reads.ts';
+import { listOf } from '#core/compose/resilience/experiments/model/names.ts';
 import { message, timed, type ResilienceMessage } from '#core/compose/resilience/message.ts';
-import type {
-  Action,
-  Experiment,
-  ExperimentPlan,
-  WriteFault,
+import {
+  OUTAGES,
+  type Action,
+  type Experiment,
+  type ExperimentPlan,
+  type Outage,
+  type WriteFault,
 } from '#core/compose/resilience/recording/experiment-events.ts';
-import { whyBlocked } from './blocked-writes.ts';
-import { LateJobSearch } from './late-job-search.ts';
-import { Learner } from './learner.ts';
-import { Races } from './races.ts';
-import { sendInTurn } from './repeats.ts';
-import { ReplicaCheck } from './replica-check.ts';
-import { Tester, type Context } from './tester.ts';
-import type { Gap } from './two-clients.ts';
-import { onSameRecord } from './variants.ts';
+import { blindSpotOf } from './journey/blind-spots.ts';
+import { whyBlocked } from './noise/blocked-writes.ts';
+import { LateJobSearch } from './noise/late-job-search.ts';
+import { Learner } from './noise/learner.ts';
+import { Races } from './cases/races.ts';
+import { sendInTurn } from './cases/repeats.ts';
+import { ReplicaCheck } from './noise/replica-check.ts';
+import { Tester, type Context } from './lab/tester.ts';
+import type { Gap } from './cases/two-clients.ts';
+import { onSameRecord } from './cases/variants.ts';
+import { isInShard } from '#core/compose/resilience/experiments/model/shards.ts';
 
 const COUNTER_REPEATS = 6;
 
@@ -69,10 +61,19 @@ export class Procedure {
     try {
       await this.#runChecks();
     } finally {
-      // A pass rests on this note, so a run that is stopped needs it too.
-      const names = requestsOf(this.#context.experiments, { sent: [...this.#tester.forms.disguised] }).join(', ');
-      if (names) this.#note(message('resilience.write.disguised', { names }));
+      this.#noteSideEffects();
     }
+  }
+
+  /** What the experiments have shown beside their verdicts. A run that is stopped needs it too. */
+  #noteSideEffects(): void {
+    const { experiments } = this.#context;
+    const request = failingInRaces(experiments).join(', ');
+    if (request) this.#note(message('resilience.write.failing', { request }));
+    const stranded = strandedByCuts(experiments).join(', ');
+    if (stranded) this.#note(timed('resilience.write.stranded', RESPONSE_TIMEOUT_MS, { request: stranded }));
+    const names = requestsOf(experiments, { sent: [...this.#tester.forms.disguised] }).join(', ');
+    if (names) this.#note(message('resilience.write.disguised', { names }));
   }
 
   async #runChecks(): Promise<void> {
@@ -84,12 +85,22 @@ export class Procedure {
       const unlearned = await replicas.learn(write);
       const reason = (await whyBlocked(this.#context, this.#tester, { write, earlier })) ?? unlearned;
       if (reason !== null) return record({ type: 'write-untested', atMs: Date.now(), write, reason });
+      this.#noteBlindSpot(write);
       if (!experiments.hasIdentity(write)) await this.#learnCounters(write);
       await this.#learnSequence(write);
-      await this.#check(write, 'cut', () => this.#cut(write));
       await this.#check(write, 'twice', () => this.#sendTwice(write));
       await this.#tester.settle();
     };
+    // The pairs and the outages are chosen among all writes, so every shard has to know them.
+    if (experiments.setting.faults.every((fault) => ['cut', 'twice', 'kill'].includes(fault)))
+      for (const write of this.#testable.filter((one) => !this.#isOwn(one)))
+        record({
+          type: 'write-untested',
+          atMs: Date.now(),
+          write,
+          reason: message('resilience.write.untested.excluded'),
+        });
+    await learner.survey(this.#testable);
     await this.#forEach(begin);
     const search = new LateJobSearch(this.#context, this.#tester);
     await this.#forEach(async (write) => {
@@ -99,32 +110,24 @@ export class Procedure {
       learner.expect(write, calls);
       await begin(write);
     });
+    await replicas.stopSurplus();
+    await this.#forEach(async (write) => {
+      await this.#check(write, 'cut', () => this.#cut(write));
+      await this.#tester.settle();
+    });
     this.#noteLateWrites([...search.unexplained, ...learner.freshIds.unexplained]);
-    for (const names of ignoredStatusesOf(experiments)) this.#note(message('resilience.write.status', names));
     const lists = {
-      optional: optionalStepsOf(experiments).join(', '),
-      'in-doubt': callsInDoubtOf(experiments).join(', '),
-      gaps: gappedNumbersOf(experiments).join(', '),
-      unguarded: unguardedTransitionsOf(experiments).join(', '),
       'idle-edit': idleEditsOf(experiments).join(', '),
-      uncompared: listOf(uncomparedTablesOf(experiments)),
-      encrypted: listOf(encryptedEdgesOf(experiments)),
       infallible: listOf(infallibleStoresOf(experiments)),
     };
     for (const [name, names] of Object.entries(lists))
       if (names) this.#note(message(`resilience.write.${name}`, { names }));
-    await replicas.stopSurplus();
     if (experiments.setting.faults.includes('pair')) await this.#checkPairs();
     for (const names of unpreparedPairsOf(experiments)) this.#note(message('resilience.write.unprepared', names));
     const locked = listOf(this.#races.sessions.hidden);
     if (locked) this.#note(message('resilience.write.one-session', { names: locked }));
-    const request = failingInRaces(experiments).join(', ');
-    if (request) this.#note(message('resilience.write.failing', { request }));
-    const ordered = orderedDeliveriesOf(experiments).join(', ');
-    if (ordered) this.#note(message('resilience.write.ordered', { request: ordered }));
-    const stranded = strandedByCuts(experiments).join(', ');
-    if (stranded) this.#note(timed('resilience.write.stranded', RESPONSE_TIMEOUT_MS, { request: stranded }));
     await this.#forEach((write) => this.#check(write, 'kill', () => this.#kill(write)));
+    for (const outage of Object.values(OUTAGES)) await this.#checkOutage(outage);
     await replicas.startAll();
     await this.#tester.workers.start();
   }
@@ -138,6 +141,15 @@ export class Procedure {
     await this.#tester.refer({ write, sent: [write, write] });
     for (let repeats = 0; repeats < COUNTER_REPEATS && hasCounters(); repeats += 1)
       await this.#tester.refer({ write, sent: [write] });
+  }
+
+  #noteBlindSpot(write: number): void {
+    const { experiments, bench, record } = this.#context;
+    const { gates, late, stores, writes } = bench;
+    const foreign = new Set([...gates.background, ...gates.jobs.keys(), ...late.polls.keys()]);
+    const evidence = { original: writes.learned[write], tables: stores.tables, foreign };
+    const reason = blindSpotOf(experiments.normalOf(write), evidence);
+    if (reason !== null) record({ type: 'write-unclear', atMs: Date.now(), write, reason });
   }
 
   async #learnSequence(write: number): Promise<void> {
@@ -165,6 +177,11 @@ export class Procedure {
     return [...setting.writes.keys()].filter((write) => !untested.has(write));
   }
 
+  #isOwn(write: number): boolean {
+    const { writes, shard } = this.#context.experiments.setting;
+    return isInShard(writes[write]?.request ?? '', shard);
+  }
+
   /** No single write ends the run. */
   async #forEach(work: (write: number) => Promise<void>): Promise<void> {
     for (const write of this.#testable)
@@ -177,7 +194,7 @@ export class Procedure {
 
   async #check(write: number, fault: WriteFault, work: () => Promise<void>): Promise<void> {
     const { experiments, record } = this.#context;
-    if (!experiments.setting.faults.includes(fault)) return;
+    if (!experiments.setting.faults.includes(fault) || !this.#isOwn(write)) return;
     this.#onCheck(write, fault);
     await work();
     record({ type: 'write-tested', atMs: Date.now(), write, fault });
@@ -193,7 +210,8 @@ export class Procedure {
     const check =
       !experiments.hasIdentity(write) && checkCutOf(normal, experiments.like(twice)[0], bench.gates.background);
     if (check) await this.#survives({ ...twice, action: check });
-    for (const plan of errorStatusPlansOf(experiments, write)) await this.#tester.probe(plan);
+    const isWeak = (one: Experiment): boolean => experiments.causesOf(one).length > 0;
+    for (const plan of errorStatusPlansOf(experiments, write, isWeak)) await this.#tester.probe(plan);
     if (bench.writes.readsOf(write).length === 0) return;
     for (const action of cacheCutsOf(experiments.normalOf(write)))
       await this.#survives({ write, sent: [write], action });
@@ -218,12 +236,36 @@ export class Procedure {
     await this.#interrupt(write, killsOf(experiments.normalOf(write), canKill));
     const wrong = experiments.from(write).filter((one) => experiments.causesOf(one).length > 0);
     if (wrong.some(({ action }) => action?.type === 'kill')) return;
+    const twice = { write, sent: [write, write] };
+    const [inTurn] = experiments.hasIdentity(write) ? [] : experiments.like(twice);
+    if (inTurn?.responses[1]?.isAcknowledged)
+      for (const action of busyKillsOf(experiments.normalOf(write), canKill))
+        await this.#tester.test({ ...twice, action });
     const [point] = wrong
       .filter((one) => experiments.judge(one).kind === 'partial-write')
       .flatMap(({ action }) =>
         action?.type === 'cut-before' && !action.isRead && !action.hasReads ? action.point : [],
       );
     if (point && canKill(point.from)) await this.#interrupt(write, [{ type: 'kill', point }]);
+  }
+
+  async #checkOutage(outage: Outage): Promise<void> {
+    const { experiments, bench } = this.#context;
+    const normals = new Map(this.#testable.map((write) => [write, experiments.normalOf(write)]));
+    const chosen = outagesOf(outage, normals, (service) => bench.services.nodesOf(service).length > 0);
+    await this.#forEach(async (write) => {
+      const actions = chosen.get(write);
+      if (actions === undefined) return;
+      await this.#check(write, outage, async () => {
+        for (const action of actions) {
+          // No sender repeats a request that was acknowledged before the restart.
+          await (outage === 'restarted'
+            ? this.#survives({ write, sent: [write], action })
+            : this.#deliver(write, action));
+          await this.#tester.settle();
+        }
+      });
+    });
   }
 
   /** Where a cut has done damage already, an error would only show the same again. */
@@ -259,22 +301,8 @@ export class Procedure {
     return first.sent.length > 1 ? (await send(1)) && first : send(2);
   }
 
-  /** A request is retried if it may have left a lock, or have spent an idempotency key. */
   async #interrupt(write: number, actions: Action[]): Promise<void> {
-    const { experiments, bench } = this.#context;
-    for (const action of actions) {
-      const sessions = bench.writes.sessions.length;
-      const last = await this.#deliver(write, action);
-      if (last === undefined) continue;
-      const [inTurn] = experiments.like({ write, sent: [write, write] });
-      const normal = experiments.normalOf(write);
-      if (!mayLockOut(normal, inTurn, last) && !mayRenewKey(normal, last)) continue;
-      if (endsProcess(last)) await this.#tester.settle();
-      // An exit also ends a session in memory, without which the retry is refused in any case.
-      const losesSession = bench.writes.sessions.length > sessions || bench.writes.freshCopyOf(write)?.steps.length;
-      if (!endsProcess(last) || !losesSession)
-        await this.#tester.test({ write, sent: [write, write], action: { ...action, isRetried: true } });
-    }
+    for (const action of actions) await this.#deliver(write, action);
   }
 
   async #sendTwice(write: number): Promise<void> {
@@ -296,12 +324,15 @@ export class Procedure {
     const { chosen, leftOut } = pairsOf(experiments, this.#testable);
     const gaps: Record<Gap, string[]> = { 'one-client': [], 'one-user': [], unrestored: [], 'fixed-limit': [] };
     await this.#forEach(async (write) => {
-      this.#onCheck(write, 'pair');
-      await this.#races.withReads(write);
-      await this.#races.withLaterEdits(write, this.#testable);
-      for (const gap of await this.#races.withVariants(write))
+      const isOwn = this.#isOwn(write);
+      // A race of two shards' writes runs in both, because it belongs to the verdict of each.
+      const partners = this.#testable.filter((one) => isOwn || this.#isOwn(one));
+      if (isOwn) this.#onCheck(write, 'pair');
+      if (isOwn) await this.#races.withReads(write);
+      await this.#races.withLaterEdits(write, partners);
+      for (const gap of isOwn ? await this.#races.withVariants(write) : [])
         gaps[gap].push(experiments.setting.writes[write]?.request ?? '');
-      for (const [, other] of chosen.filter(([first]) => first === write)) {
+      for (const [, other] of chosen.filter(([first, second]) => first === write && partners.includes(second))) {
         const variant = onSameRecord(this.#context, write, other);
         if (variant !== null) await this.#races.run(write, variant);
         if (!(await this.#races.run(write, other))) await this.#races.run(other, write);

@@ -1,36 +1,32 @@
 /** The shell of a sandbox's experiments: sets the bench up, records what happens, and reports progress. */
-import { edgeOf, type ServiceEdge } from '#core/compose/resilience/edge.ts';
-import { Values } from '#core/compose/resilience/experiments/encode.ts';
-import { valueTextsOf } from '#core/compose/resilience/experiments/difference-rows.ts';
-import { numbersOf } from '#core/compose/resilience/experiments/rising-numbers.ts';
-import { renewedByFew } from '#core/compose/resilience/experiments/stamps.ts';
-import { placeOf } from '#core/compose/resilience/experiments/encode.ts';
-import { distinct, listOf } from '#core/compose/resilience/experiments/write-results.ts';
+import type { ServiceEdge } from '#core/compose/resilience/edge.ts';
+import { Values } from '#core/compose/resilience/experiments/model/encode.ts';
+import { valueTextsOf } from '#core/compose/resilience/experiments/report/difference-rows.ts';
+import { numbersOf } from '#core/compose/resilience/experiments/noise/rising-numbers.ts';
+import { renewedByFew } from '#core/compose/resilience/experiments/noise/stamps.ts';
+import { placeOf } from '#core/compose/resilience/experiments/model/places.ts';
+import { distinct, listOf } from '#core/compose/resilience/experiments/model/names.ts';
 import { message, type ResilienceMessage } from '#core/compose/resilience/message.ts';
 import type { EventOf, RecordedEvent } from '#core/compose/resilience/recording/events.ts';
 import type { ExperimentCall, WriteFault } from '#core/compose/resilience/recording/experiment-events.ts';
-import type { ResilienceReport } from '#core/compose/resilience/result/report.ts';
 import { SandboxAssessment } from '#core/compose/resilience/result/sandbox-report.ts';
 import type { BlockedCalls } from '../outside/blocked-calls.ts';
 import { readLogs } from '../resilience/log-reader.ts';
 import type { ResilienceOptions } from '../resilience/run-resilience.ts';
-import { watchPolls } from './background.ts';
-import type { Bench } from './bench.ts';
-import { missedCallbacksAmong, type Callback } from './callbacks.ts';
-import type { Gates } from './gates.ts';
-import type { Journey } from './journey.ts';
-import { loginsIn, refusedIn, type LearnedWrite } from './learned-writes.ts';
+import { watchPolls } from './lab/background.ts';
+import type { Bench } from './lab/bench.ts';
+import { missedCallbacksAmong, type Callback } from './cases/callbacks.ts';
+import type { Gates } from './stores/gates.ts';
+import type { Journey } from './journey/journey.ts';
+import { loginsIn, refusedIn, type LearnedWrite } from './journey/learned-writes.ts';
 import { Procedure } from './procedure.ts';
-import { findQueries } from './queries.ts';
-import { confirmRivals, type Rival } from './rival-reads.ts';
-import type { Services } from './services.ts';
-import type { TrackedStores } from './tracked-stores.ts';
-import { readNameOf, Writes } from './writes.ts';
-
-/** For the estimate, until the first check has been timed. */
-const CHECK_MS = 4_000;
-/** This note explains why a run is slow, so it cannot wait for the report. */
-const THROTTLED = 'resilience.write.throttled';
+import { findQueries } from './cases/queries.ts';
+import { confirmRivals, type Rival } from './cases/rival-reads.ts';
+import type { Services } from './stores/services.ts';
+import type { TrackedStores } from './stores/tracked-stores.ts';
+import { readNameOf, Writes } from './journey/writes.ts';
+import type { Shard } from '#core/compose/resilience/experiments/model/shards.ts';
+import { Progress, THROTTLED } from './progress.ts';
 
 export type Site = {
   project: string;
@@ -49,7 +45,7 @@ export async function runExperiments(
   options: ResilienceOptions,
   site: Site,
   learned: Learned,
-  faults: WriteFault[],
+  { faults, shard }: { faults: WriteFault[]; shard?: Shard | undefined },
 ): Promise<SandboxAssessment> {
   const { client, signal, onEvents, logTexts, arrivalMs } = options;
   const began: EventOf<'began'> = { type: 'began', atMs: Date.now(), project: site.project, faults: [], only: [] };
@@ -57,11 +53,11 @@ export async function runExperiments(
   const run = { startedAtMs: began.atMs, trialCount: 0, timeline: { exits: site.services.exits } };
   const { nodes } = await client.call('cluster.picture', undefined);
   const takeLogs = readLogs({ client, closed: closing.signal, run, texts: logTexts }, nodes);
-  const progress = new Progress(
-    options,
-    assessment,
-    learned.writes.filter(({ reason }) => !reason).length * faults.length,
-  );
+  const progress = new Progress(options, assessment, {
+    writes: learned.writes.filter(({ reason }) => !reason).length,
+    faults,
+    calls: site.journey.calls.map(({ call }) => call),
+  });
   const record = (event: RecordedEvent): void => {
     const events = [...takeLogs(Date.now()), event];
     for (const one of events) assessment.add(one);
@@ -82,17 +78,8 @@ export async function runExperiments(
   const writes = await confirmWrites(learned, benchFor);
   const bench = benchFor(writes);
   bench.writes.queries = await findQueries(bench, site.journey.steps);
-  record({
-    type: 'sandbox',
-    atMs: Date.now(),
-    faults,
-    ...watched.setting,
-    ignored: [...(options.ignoredDestinations ?? [])],
-    background: polls.map(({ from, to, port, name, command }) => ({ from, to, port, name, command })),
-    renewed: renewedByFew(site.journey.steps),
-    ...numbersOf(site.journey.steps),
-    ...describeWrites(bench.writes),
-  });
+  const setup = { ...watched.setting, ...describeNoise(options, site.journey, polls), ...describeWrites(bench.writes) };
+  record({ type: 'sandbox', atMs: Date.now(), faults, ...(shard && { shard }), ...setup });
   bench.writes.onThrottled = noteEachServiceOnce(record);
   for (const note of [...(options.notes ?? []), ...openingNotesOf(site)])
     record({ type: 'note', atMs: Date.now(), note });
@@ -137,7 +124,11 @@ function noteEachServiceOnce(record: (event: RecordedEvent) => void): (service: 
 }
 
 export function openingNotesOf({ stores, journey }: Pick<Site, 'stores' | 'journey'>): ResilienceMessage[] {
-  const lists = { refused: listOf(refusedIn(journey)), logins: listOf(loginsIn(journey)) };
+  const lists = {
+    refused: listOf(refusedIn(journey)),
+    logins: listOf(loginsIn(journey)),
+    unmanaged: listOf(stores.files.listing.unmanaged),
+  };
   return [
     ...Object.entries(lists).flatMap(([name, names]) => (names ? message(`resilience.write.${name}`, { names }) : [])),
     ...stores.untracked.map(({ service, cause }) => message('resilience.write.untracked', { service, cause })),
@@ -165,6 +156,17 @@ async function watchIdle(
   return { setting, ...(await watchPolls({ gates, signal, setting }, journey.calls)) };
 }
 
+const describeNoise = (
+  { ignoredDestinations = [] }: ResilienceOptions,
+  { steps }: Journey,
+  polls: ExperimentCall[],
+) => ({
+  ignored: [...ignoredDestinations],
+  background: polls.map(({ from, to, port, name, command }) => ({ from, to, port, name, command })),
+  renewed: renewedByFew(steps),
+  ...numbersOf(steps),
+});
+
 const describeWrites = (writes: Writes): Pick<EventOf<'sandbox'>, 'logs' | 'rewritten' | 'writes'> => ({
   // After the first write, such rows may be those of its jobs.
   logs: writes.learned[0]?.appendedBefore ?? [],
@@ -182,64 +184,3 @@ const describeWrites = (writes: Writes): Pick<EventOf<'sandbox'>, 'logs' | 'rewr
     ),
   })),
 });
-
-class Progress {
-  readonly #options: ResilienceOptions;
-  readonly #assessment: SandboxAssessment;
-  readonly #startMs = Date.now();
-  #total: number;
-  /** A write with a late job ends its checks twice. */
-  readonly #done = new Set<string>();
-  #trial: { fault: WriteFault; edge: string; point?: ServiceEdge } | null = null;
-  /** Building a report judges every experiment so far, so it is renewed only after news. */
-  #report: ResilienceReport;
-
-  constructor(options: ResilienceOptions, assessment: SandboxAssessment, total: number) {
-    [this.#options, this.#assessment, this.#total] = [options, assessment, total];
-    this.#report = assessment.report(Date.now());
-  }
-
-  begin(edge: string, fault: WriteFault): void {
-    this.#trial = { fault, edge };
-    this.#publish();
-  }
-
-  inject(point: ServiceEdge): void {
-    this.#trial &&= { ...this.#trial, point: edgeOf(point) };
-    this.#publish();
-  }
-
-  /** Returns the differences that the report shows now. */
-  follow(event: RecordedEvent) {
-    if (event.type === 'write-tested') this.#done.add(`${event.write} ${event.fault}`);
-    if (!this.#isNews(event)) return [];
-    this.#report = this.#assessment.report(Date.now());
-    const { writes = [], sandbox } = this.#report;
-    const tested = writes.filter(({ reason }) => reason === undefined).length;
-    this.#total = Math.max(this.#done.size, tested * (sandbox?.faults.length ?? 0));
-    queueMicrotask(() => this.#publish());
-    const found = writes.flatMap(({ cells }) => cells.flatMap(({ weaknesses }) => weaknesses));
-    return found.flatMap(({ differences }) => differences);
-  }
-
-  /** Of the experiments, only a learned write's plain run can confirm a finding. */
-  #isNews(event: RecordedEvent): boolean {
-    if (event.type !== 'experiment') return event.type !== 'write-derived';
-    const { action, write, sent } = event;
-    return !action && String(sent) === String(write) && this.#assessment.experiments?.parentOf(write) === write;
-  }
-
-  #publish(): void {
-    const [done, of] = [this.#done.size, this.#total];
-    const checkMs = done === 0 ? CHECK_MS : (Date.now() - this.#startMs) / done;
-    this.#options.onProgress({
-      step: 'trying',
-      trial: this.#trial,
-      done,
-      of,
-      leftMs: Math.round(checkMs * (of - done)),
-      report: this.#report,
-      warnings: this.#report.notes.filter(({ text }) => text === THROTTLED),
-    });
-  }
-}

@@ -2,14 +2,13 @@
 import { messageOf, OrreryError } from '#protocol/errors.ts';
 import type { Client, HandlersOf, InputOf } from '#contract/contract.ts';
 import type { ResilienceStart } from '#contract/resilience-schema.ts';
-import type { SeenWrite } from '#contract/sandbox-schema.ts';
-import { isAboutLeftWrites } from '#core/compose/resilience/audit/summary.ts';
+import type { Reproduction, SeenWrite } from '#contract/sandbox-schema.ts';
 import { message } from '#core/compose/resilience/message.ts';
 import { sandboxRefusal } from '#core/compose/sandbox/copy/refusals.ts';
-import { FAULT_NAMES, type FaultName, type RecordedEvent } from '#core/compose/resilience/recording/events.ts';
+import { TRAFFIC_FAULTS, type RecordedEvent, type TrafficFault } from '#core/compose/resilience/recording/events.ts';
 import type { ResilienceReport } from '#core/compose/resilience/result/report.ts';
 import type { SandboxAssessment } from '#core/compose/resilience/result/sandbox-report.ts';
-import type { Experiments } from '#core/compose/resilience/experiments/experiments.ts';
+import type { Experiments } from '#core/compose/resilience/experiments/judge/experiments.ts';
 import type { ClusterSnapshot } from '#core/shared/state/cluster-snapshot.ts';
 import { throwUsageError } from '#core/shared/input/parse-values.ts';
 import { Latest } from '../../shared/latest.ts';
@@ -18,18 +17,22 @@ import type { ProjectSession } from '../project/project-session.ts';
 import { awaitReady } from '../resilience/await-ready.ts';
 import type { LearningService } from '../resilience/learning-service.ts';
 import type { ResilienceOptions } from '../resilience/run-resilience.ts';
-import { possibleCallbacksIn } from './callbacks.ts';
+import { possibleCallbacksIn } from './cases/callbacks.ts';
 import { readRequestsOf } from '../resilience/synthetic-traffic.ts';
 import type { CopyAccess } from './copy/copy-service.ts';
-import { Gates } from './gates.ts';
-import { Journey } from './journey.ts';
-import { seenIn, whyUnmatched, writesOf, type LearnedWrite } from './learned-writes.ts';
-import { namedWrites } from './named-writes.ts';
+import { Gates } from './stores/gates.ts';
+import { Journey } from './journey/journey.ts';
+import { seenIn, whyUnmatched, writesOf, type LearnedWrite } from './journey/learned-writes.ts';
+import { namedWrites } from './journey/named-writes.ts';
 import { chooseTraffic, CHOSEN_MAX } from './outage-traffic.ts';
-import { possibleRivalsIn } from './rival-reads.ts';
+import { possibleRivalsIn } from './cases/rival-reads.ts';
 import { openingNotesOf, runExperiments } from './run-experiments.ts';
-import { Services } from './services.ts';
-import { trackStores, type TrackedStores } from './tracked-stores.ts';
+import { Services } from './stores/services.ts';
+import { trackStores, type TrackedStores } from './stores/tracked-stores.ts';
+import { FileStores } from './stores/file-stores.ts';
+import { FILES } from '#protocol/file-client.ts';
+import { scriptEnvironment } from './copy/gateway/script-environment.ts';
+import { reproduce, type Findings } from './reproduce.ts';
 
 type Dependencies = {
   session(): ProjectSession;
@@ -38,12 +41,22 @@ type Dependencies = {
   learning: LearningService;
   runUnderTraffic(options: ResilienceOptions): Promise<ResilienceReport>;
 };
-type Tracked = { stores: TrackedStores; gates: Gates; journey: Journey };
+/** `findings` are those of the last run, and unset during one. */
+type Tracked = {
+  stores: TrackedStores;
+  gates: Gates;
+  journey: Journey;
+  closing: AbortController;
+  findings?: Findings | undefined;
+};
 export type SandboxOptions = ResilienceOptions &
   Pick<ResilienceStart, 'usesLearned'> & { sandbox: NonNullable<ResilienceStart['sandbox']> };
 
-const allFaultsOf = ({ faults, sandbox }: SandboxOptions): FaultName[] =>
-  FAULT_NAMES.filter((fault) => [...faults, ...sandbox.faults].includes(fault));
+const NO_STORE = message('resilience.write.no-store', { count: CHOSEN_MAX });
+
+/** Without experiments, traffic also gets the faults that were meant only for those. */
+const allFaultsOf = ({ faults, sandbox }: SandboxOptions): TrafficFault[] =>
+  TRAFFIC_FAULTS.filter((fault) => [...faults, ...sandbox.faults].includes(fault));
 
 /** A program on this machine would go on using the original, and the outside. */
 function refuseHostRequests({ requests, reads = [] }: SandboxOptions, { project, nodes }: ClusterSnapshot): void {
@@ -68,6 +81,7 @@ export class SandboxService {
   get handlers(): HandlersOf<'sandbox'> {
     return {
       'sandbox.prepare': (input, context) => this.#prepare(input, context?.signal ?? new AbortController().signal),
+      'sandbox.reproduce': ({ key }, context) => this.#reproduce(key, context?.signal),
       'sandbox.follow': (_, signal) => this.#follow(signal),
     };
   }
@@ -80,10 +94,11 @@ export class SandboxService {
     const tracked = this.#tracked;
     [this.#tracked, this.#dependencies.learning.onCaptured] = [null, null];
     this.#seen.set(() => []);
+    tracked?.closing.abort();
     await Promise.allSettled([tracked?.gates.close(), tracked?.stores.close()]);
   }
 
-  async #prepare({ storeLogin }: InputOf<'sandbox.prepare'>, signal: AbortSignal): Promise<null> {
+  async #prepare({ storeLogin, hasCommand = false }: InputOf<'sandbox.prepare'>, signal: AbortSignal): Promise<null> {
     const { learning, connect } = this.#dependencies;
     const session = this.#dependencies.session();
     const copy = this.#dependencies.copy() ?? throwUsageError('a sandbox needs a copy of the project');
@@ -94,11 +109,12 @@ export class SandboxService {
       .finally(() => client.close());
     const { user = process.env['ORRERY_STORE_USER'], password = process.env['ORRERY_STORE_PASSWORD'] } =
       storeLogin ?? {};
-    const stores = await trackStores(session, { ...(user && { user }), ...(password && { password }) });
+    const login = { ...(user && { user }), ...(password && { password }) };
+    const stores = await trackStores(session, login, FileStores.start(session, copy, hasCommand));
     const gates = new Gates(session, stores);
     const publish = (): void => this.#seen.set(() => seenIn(journey));
     const journey = new Journey(stores, gates, await stores.save(), publish);
-    this.#tracked = { stores, gates, journey };
+    this.#tracked = { stores, gates, journey, closing: new AbortController() };
     learning.onCaptured = (captured) => journey.add(captured);
     await gates.refresh();
     return null;
@@ -115,23 +131,44 @@ export class SandboxService {
     const snapshot = await client.call('cluster.picture', undefined);
     refuseHostRequests(given, snapshot);
     const releaseLock = lockForRun(snapshot);
-    const { assessment, writes } = await this.#experiment({ ...given, notes: copy.notes }, tracked, copy).finally(() =>
+    tracked.findings = undefined;
+    const { commandFailure: failure } = given.sandbox;
+    const notes = [...copy.notes, ...(failure ? [message('resilience.write.command-failed', { failure })] : [])];
+    const { assessment, writes } = await this.#experiment({ ...given, notes }, tracked, copy).finally(() =>
       tracked.gates.close().finally(releaseLock),
     );
-    // What only `--read` shows is in no row, so its writes also get their own faults under traffic.
-    const options = {
-      ...given,
-      faults: assessment === null || given.reads?.length ? allFaultsOf(given) : given.faults,
-    };
     if (assessment === null) {
       signal.throwIfAborted();
-      const limit = writes.length > CHOSEN_MAX ? [message('resilience.write.no-store', { count: CHOSEN_MAX })] : [];
-      const notes = [...copy.notes, ...copy.blocked.notes, ...openingNotesOf(tracked), ...limit];
-      return this.#runTraffic({ ...options, notes }, null, writes);
+      const all = [
+        ...notes,
+        ...copy.blocked.notes,
+        ...openingNotesOf(tracked),
+        ...(writes.length > 0 && given.sandbox.faults.length > 0 ? [NO_STORE] : []),
+      ];
+      return this.#runTraffic({ ...given, faults: allFaultsOf(given), notes: all }, null, writes);
     }
     const traffic =
-      options.faults.length === 0 || signal.aborted ? null : await this.#underTraffic(options, assessment, writes);
-    return assessment.report(Date.now(), traffic);
+      given.faults.length === 0 || signal.aborted ? null : await this.#underTraffic(given, assessment, writes);
+    const [report, { experiments }] = [assessment.report(Date.now(), traffic), assessment];
+    if (experiments) tracked.findings = { experiments, rows: report.writes ?? [], writes };
+    return report;
+  }
+
+  async #reproduce(key: string, cancelled: AbortSignal | undefined): Promise<Reproduction> {
+    const [tracked, copy] = [this.#tracked, this.#dependencies.copy()];
+    if (!tracked?.findings || copy === null) return { reason: message('resilience.script.not-run') };
+    const { stores, journey, findings, closing } = tracked;
+    const client = this.#dependencies.connect();
+    const snapshot = await client.call('cluster.picture', undefined).finally(() => client.close());
+    const [env, lastState] = [scriptEnvironment(await copy.scripts(), process.env), await journey.end()];
+    const signal = AbortSignal.any([closing.signal, ...(cancelled ? [cancelled] : [])]);
+    const releaseLock = lockForRun(snapshot);
+    try {
+      return await reproduce(key, findings, { stores, nodes: snapshot.nodes, state: journey.initial, env, signal });
+    } finally {
+      await stores.restore(lastState).catch(() => undefined);
+      releaseLock();
+    }
   }
 
   /** The assessment is null if there is no write, or no store to restore. */
@@ -147,6 +184,8 @@ export class SandboxService {
     learning.onCaptured = null;
     await awaitReady(client, signal);
     await gates.refresh();
+    await journey.end();
+    await stores.files.call('settle', {});
     const services = new Services({ session, gates, client, signal });
     const storingReads = requests.flatMap((one) => (one.isWrite && one.label.startsWith('GET ') ? one.label : []));
     const named = await namedWrites(options, sandbox.writes, journey);
@@ -159,16 +198,23 @@ export class SandboxService {
       (pattern) => ![...writes, ...rivals, ...callbacks].some(({ patterns }) => patterns.includes(pattern)),
     );
     if (unmatched.length > 0) throwUsageError(whyUnmatched(unmatched, journey));
-    const hasWork = stores.stores.length > 0 && writes.length + rivals.length + callbacks.length > 0;
+    const hasStore =
+      stores.stores.some(({ name }) => name !== FILES) || writes.some(({ changed }) => changed.length > 0);
+    const hasWork = hasStore && writes.length + rivals.length + callbacks.length > 0;
+    if (!hasStore && writes.length > 0 && sandbox.faults.length > 0)
+      options.onProgress({ step: 'watching', trial: null, done: 0, of: 0, leftMs: 0, warnings: [NO_STORE] });
     if (!hasWork && allFaultsOf(options).length > 0) return { assessment: null, writes };
     const assessment = await runExperiments(
       options,
       { project: session.project.name, stores, gates, services, journey, blocked },
       { writes, rivals, callbacks },
-      sandbox.faults,
+      sandbox,
     );
-    // Traffic needs the records of all writes. It reports a project that does not work by itself.
-    if ((options.faults.length > 0 || options.reads?.length) && !signal.aborted)
+    // Traffic needs the records of all writes, and reports a project that does not work by itself. The next run would take the
+    // last experiment's files for the user's edits.
+    if (signal.aborted || options.faults.length === 0)
+      await stores.files.call('restore', { state: lastState }).catch(() => undefined);
+    else
       await services
         .awaitRunning()
         .then(() => stores.restore(lastState))
@@ -182,18 +228,13 @@ export class SandboxService {
     writes: readonly LearnedWrite[],
   ): Promise<ResilienceReport> {
     const { learning, runUnderTraffic } = this.#dependencies;
-    const { onProgress, usesLearned } = options;
+    const { usesLearned } = options;
     const labels = writes.map(({ template, expires, reason }) =>
       template && !expires && !reason ? learning.labelOf(template.noted.captured) : undefined,
     );
     this.isChoosing = usesLearned === true;
     if (usesLearned) await chooseTraffic(options, experiments, labels).finally(() => (this.isChoosing = false));
-    return runUnderTraffic({
-      ...options,
-      learned: usesLearned ? learning.workload() : null,
-      onProgress: ({ warnings = [], ...progress }) =>
-        onProgress({ ...progress, warnings: warnings.filter((one) => !isAboutLeftWrites(one)) }),
-    });
+    return runUnderTraffic({ ...options, learned: usesLearned ? learning.workload() : null });
   }
 
   /** Null if it could not begin. Its events are held back until then, so that the recording has none of them. */

@@ -4,7 +4,6 @@
 import { Decimal128, Double, Long, MongoClient, ObjectId, type Db, type Document } from 'mongodb';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { WAIT_TIMEOUT_MS } from '#scripts/test/timeouts.ts';
-import { readOrThrow } from './reader.testing.ts';
 import { startServer, type TestServer } from './test-server.testing.ts';
 import { expectExactRestores, expectTrackedAddition, summaryOf, track, type Draw } from './tracker.testing.ts';
 
@@ -79,7 +78,7 @@ describe.for(['standalone', 'replica set'])('%s', (kind) => {
       { _id: 1 as never, name: 'ann' },
       { _id: 2 as never, name: 'bob' },
     ]);
-    return { shop, store, tracked: await track(store, [{}], 'shop') };
+    return { shop, tracked: await track(store, [{}], 'shop') };
   }
 
   test('a number that Orrery has lowered is restored', async () => {
@@ -126,11 +125,9 @@ describe.for(['standalone', 'replica set'])('%s', (kind) => {
     );
 
   test('every restored state has the bytes of the saved one, also after a crash', async () => {
-    const { shop, tracked, store } = await setUp();
+    const { shop, tracked } = await setUp();
     const [state, content] = [await tracked.save(), await dump()];
     await expectExactRestores(tracked, { write: (draw) => randomWrite(shop, draw), dump, rounds: 20 });
-    const { numbers } = await readOrThrow(store, {}, 'all');
-    expect(numbers.filter(({ name }) => /orrery|profile/.test(name))).toEqual([]);
     await shop.collection('users').deleteMany({}, { writeConcern: { journal: true } });
     await server.crashAndRestart();
     await expect.poll(isWritable).toBe(true);

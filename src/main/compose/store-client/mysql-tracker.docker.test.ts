@@ -8,7 +8,6 @@ import { freePort } from '#containers/shared/free-port.testing.ts';
 import type { Login } from '#protocol/store-client.ts';
 import { PROGRAM_POLL } from '#scripts/test/timeouts.ts';
 import { docker } from '../tap/tapped-project.testing.ts';
-import { readOrThrow } from './reader.testing.ts';
 import { startServer, type TestServer } from './test-server.testing.ts';
 import {
   expectExactRestores,
@@ -138,6 +137,22 @@ describe.for(Object.entries(SERVERS))('%s', ([product, start]) => {
     expect(tracked.tables).toContainEqual({ store: 'db', table: 'orders', references: { user_id: 'users' } });
   });
 
+  test('without an administrator, each database is tracked once, with a login that may open it', async () => {
+    await setUp([{ user: 'app' }]);
+    const root = await connect('root');
+    onTestFinished(() => root('DROP DATABASE ledger; DROP USER clerk').then(() => undefined));
+    await root(`CREATE DATABASE ledger; CREATE TABLE ledger.entries (n int PRIMARY KEY); CREATE USER clerk;
+      GRANT ALL ON ledger.* TO clerk; GRANT ALL ON shop.* TO clerk;
+      CREATE FUNCTION ledger.book() RETURNS int DETERMINISTIC BEGIN INSERT INTO ledger.entries VALUES (1); RETURN 1; END`);
+    const tracked = await track({ system: 'mysql', port: server.port }, [{ user: 'app' }, { user: 'clerk' }], 'shop');
+    expect(tracked.writingFunctions).toEqual(['book']);
+    const state = await tracked.save();
+    await root('SELECT ledger.book(); INSERT INTO shop.search VALUES ()');
+    expect(summaryOf(await tracked.changes())).toEqual(['ledger.entries: ∅ → 1', 'search: ∅ → 1']);
+    await tracked.restore(state);
+    expect(await root('SELECT n FROM ledger.entries UNION SELECT id FROM shop.search')).toEqual([]);
+  });
+
   test('a boolean is read as one, and another small number is not', async () => {
     const { app, tracked } = await setUp();
     await app('CREATE TABLE flags (n tinyint PRIMARY KEY, paid boolean, sent bit(1))');
@@ -246,14 +261,12 @@ describe.for(Object.entries(SERVERS))('%s', ([product, start]) => {
   test.for([[{ user: 'app' }, {}], [{ user: 'app' }]])(
     'with the logins %j %j, every restored state equals the saved one',
     async (logins) => {
-      const { app, tracked, store } = await setUp(logins);
+      const { app, tracked } = await setUp(logins);
       await expectExactRestores(tracked, {
         write: (draw) => app(randomStatement(draw)),
         dump: () => dump(app),
         rounds: 25,
       });
-      const { numbers, unread } = await readOrThrow(store, { database: 'shop' }, 'all');
-      expect([...numbers, ...unread].filter(({ name }) => name.includes('orrery'))).toEqual([]);
     },
   );
 

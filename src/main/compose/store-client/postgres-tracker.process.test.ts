@@ -7,7 +7,6 @@ import { promisify } from 'node:util';
 import pg from 'pg';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { TestPostgres } from '#containers/cluster/mirror/postgres.testing.ts';
-import { readOrThrow } from './reader.testing.ts';
 import {
   expectExactRestores,
   expectFailingWrites,
@@ -73,7 +72,7 @@ async function setUp(users = ['orrery']) {
       .filter((line) => /^(INSERT|SELECT)/.test(line))
       .toSorted();
   };
-  return { database, app, store, dump, tracked: await track(store, logins, database) };
+  return { database, app, dump, tracked: await track(store, logins, database) };
 }
 
 function randomStatement(draw: Draw): string {
@@ -101,8 +100,8 @@ test.for(['orrery', 'app'])('as %s, every restored state has the dump of the sav
   await expect(app.query('INSERT INTO events VALUES (999, 999)')).rejects.toThrow('foreign key');
 });
 
-test('changes are net, committed, typed, and named as in the audit', async () => {
-  const { app, tracked, database, store } = await setUp();
+test('changes are net, committed, typed, and named by their table', async () => {
+  const { app, tracked, database } = await setUp();
   await app.query(`INSERT INTO events VALUES (1, 1), (2, 2)`);
   await tracked.save();
   await app.query(`
@@ -134,10 +133,6 @@ test('changes are net, committed, typed, and named as in the audit', async () =>
     'events: 2,2 → ∅',
     'users: 2,bob,3, → 2,,0,',
   ]);
-  const { numbers, unread } = await readOrThrow(store, { user: 'orrery', database }, 'all');
-  expect(numbers.map(({ name }) => name)).toEqual(expect.arrayContaining(changes.map(({ table }) => table)));
-  expect(numbers.filter(({ name }) => name.includes('orrery'))).toEqual([]);
-  expect(unread).toEqual([]);
 });
 
 test('a change names the columns that a sequence fills beside the key', async () => {
@@ -232,8 +227,13 @@ test('a wait for a lock is told from an open transaction', async () => {
   const { app, tracked, database } = await setUp();
   await app.query('BEGIN; SELECT FROM users FOR UPDATE');
   expect(await tracked.hasLockWait()).toBe(false);
-  const waiting = (await connect(database)).query('SELECT FROM users FOR UPDATE');
+  const waiter = await connect(database);
+  const [port = 0] = (await waiter.query<{ port: number }>('SELECT inet_client_port() AS port')).rows.map(
+    (row) => row.port,
+  );
+  const waiting = waiter.query('SELECT FROM users FOR UPDATE');
   await expect.poll(() => tracked.hasLockWait()).toBe(true);
+  expect([await tracked.hasLockWait([port]), await tracked.hasLockWait([port + 1])]).toEqual([true, false]);
   await Promise.all([app.query('COMMIT'), waiting]);
 });
 
@@ -264,6 +264,35 @@ test('without an administrator, each database is tracked with the login that may
   expect(summaryOf(await tracked.changes())).toEqual(['entries: ∅ → 1', `${ledger}.public.entries: ∅ → 1`]);
   await tracked.restore(state);
   for (const client of clients) expect((await client.query('SELECT FROM entries')).rowCount).toBe(0);
+});
+
+const RESET =
+  'ALTER TABLE users DISABLE TRIGGER USER; DELETE FROM users WHERE id = 2; ALTER TABLE users ENABLE TRIGGER USER';
+
+test('a reset that disables the triggers is tracked all the same', async () => {
+  const { app, tracked } = await setUp();
+  const state = await tracked.save();
+  await app.query(RESET);
+  await tracked.restore(state);
+  expect((await app.query('TABLE users')).rowCount).toBe(2);
+});
+
+test('without a superuser, the states from before such a reset are lost', async () => {
+  const { app, tracked } = await setUp(['app']);
+  const state = await tracked.save();
+  await app.query(RESET);
+  await expect(tracked.restore(state)).rejects.toThrow('altered since: users');
+});
+
+test('lists the functions that write', async () => {
+  const database = await createDatabase();
+  await (
+    await connect(database)
+  ).query(`CREATE TABLE stock (n int);
+    CREATE FUNCTION take() RETURNS int LANGUAGE sql AS 'UPDATE stock SET n = n - 1 RETURNING n';
+    CREATE FUNCTION level() RETURNS int LANGUAGE sql AS 'SELECT n AS updated FROM stock'`);
+  const tracked = await track({ system: 'postgres', port: postgres.port }, [{ user: 'app', database }], database);
+  expect(tracked.writingFunctions).toEqual(['take']);
 });
 
 test('a user who does not own the tables is refused', async () => {

@@ -1,4 +1,4 @@
-/** Finds the containers of a project that run a database which the audit can read, with the ports and logins to try. */
+/** Finds the containers of a project that run a database which Orrery can track, with the ports and logins to try. */
 import type { Login } from '#protocol/store-client.ts';
 import type { ReadableSystem } from '#protocol/store-reading.ts';
 import type { ProjectContainer, ContainerLaunch } from '#core/shared/services/container.ts';
@@ -9,7 +9,7 @@ import {
   redisPortsIn,
   unreadableProductIn,
 } from '#core/compose/failover/programs.ts';
-import { auditLogins, isStoreVariable, systemExpectedAt } from '#core/compose/resilience/audit/store-logins.ts';
+import { storeLogins, isStoreVariable, systemExpectedAt } from '#core/compose/failover/store-logins.ts';
 import type { ProjectStores, StoreProject } from './project-stores.ts';
 
 export type ReadableProject = StoreProject & { readonly stores: ProjectStores; refresh(): Promise<void> };
@@ -52,7 +52,7 @@ export class ReadableServers {
     for (const { node, container, processes } of all) {
       const product = unreadableProductIn(processes);
       if (product !== null && readableSystemsIn(processes).length === 0)
-        this.unreadable.set(container.service || node, `${product} is not supported; count it with --read`);
+        this.unreadable.set(container.service || node, `${product} is not supported`);
     }
     const launches = all.map(({ launch }) => launch);
     const servers = all.flatMap((entry) => this.#systemsOf(entry, launches).map((system) => ({ ...entry, system })));
@@ -62,7 +62,7 @@ export class ReadableServers {
       const others = launches.filter((launch) => launch !== own && !peers.includes(launch));
       const titles = servers.flatMap((one) => (one === server || peers.includes(one.launch) ? one.processes : []));
       const sources = { hosts: this.#hostsOf(server), own, peers, others, processes: titles };
-      const logins = auditLogins(system, sources, this.#given);
+      const logins = storeLogins(system, sources, this.#given);
       const titlePorts = system === 'redis' ? redisPortsIn(processes.filter((line) => !isSentinel(line))) : [];
       return { node, service: container.service || node, system, logins, titlePorts };
     });

@@ -2,10 +2,11 @@
  * The panel's handle on a store client: a helper container that connects to a project's databases
  * (containers/compose/store-client).
  */
-import { messageOf, OrreryError } from '#protocol/errors.ts';
+import type { OrreryError } from '#protocol/errors.ts';
 import type { StoreCall, StoreInput, StoreMessage, StoreResult } from '#protocol/store-client.ts';
 import type { StoreClientProcess } from '../../shared/engine/docker/docker-engine-store-clients.ts';
 import { SidecarClock } from '../../shared/engine/sidecar-clock.ts';
+import { CallChannel } from './call-channel.ts';
 
 export type StorePush = Extract<StoreMessage, { type: 'roles' | 'writes' }>;
 
@@ -14,24 +15,20 @@ export class StoreClient {
   readonly ended: Promise<OrreryError>;
   readonly #process: StoreClientProcess;
   readonly #clock: SidecarClock | undefined;
-  readonly #pending = new Map<number, PromiseWithResolvers<unknown>>();
+  readonly #channel: CallChannel<StorePush>;
   readonly #listeners = new Set<(push: StorePush) => void>();
   readonly #joined = new Set<string>();
   #joining: Promise<unknown> = Promise.resolve();
   #addresses: readonly string[] = [];
-  #lastId = 0;
-  #failure: OrreryError | null = null;
 
   constructor(process: StoreClientProcess) {
     this.#process = process;
+    this.#channel = new CallChannel(process, (push) => {
+      const timed = this.#inPanelTime(push);
+      for (const listener of this.#listeners) listener(timed);
+    });
     this.#clock = process.time && new SidecarClock(process.time, () => this.call('now', {}));
-    this.ended = this.#read()
-      .then(() => process.errors() || 'it was stopped', messageOf)
-      .then((reason) => {
-        const failure = (this.#failure = new OrreryError('store-client-failed', { reason }));
-        for (const { reject } of this.#pending.values()) reject(failure);
-        return failure;
-      });
+    this.ended = this.#channel.ended;
   }
 
   /** The client's IP addresses, as of the last `join`. */
@@ -56,12 +53,7 @@ export class StoreClient {
    * `store-client-failed` if the client has exited.
    */
   call<Call extends StoreCall>(call: Call, input: StoreInput<Call>): Promise<StoreResult<Call>> {
-    if (this.#failure !== null) return Promise.reject(this.#failure);
-    const id = (this.#lastId += 1);
-    const response = Promise.withResolvers<unknown>();
-    this.#pending.set(id, response);
-    this.#process.write(JSON.stringify({ id, call, input }));
-    return response.promise as Promise<StoreResult<Call>>;
+    return this.#channel.call(call, input) as Promise<StoreResult<Call>>;
   }
 
   /** Subscribes to the client's role updates and write results, in panel time. Returns a function that unsubscribes. */
@@ -70,9 +62,8 @@ export class StoreClient {
     return () => void this.#listeners.delete(listener);
   }
 
-  /** Removes the client's container. Errors are ignored, because a client also exits by itself when the panel does. */
-  async close(): Promise<void> {
-    await this.#process.close().catch(() => undefined);
+  close(): Promise<void> {
+    return this.#channel.close();
   }
 
   #inPanelTime(push: StorePush): StorePush {
@@ -85,20 +76,5 @@ export class StoreClient {
       endMs: time.toPanel(write.endMs),
     }));
     return { ...push, writes };
-  }
-
-  async #read(): Promise<void> {
-    for await (const line of this.#process.lines) {
-      const message = JSON.parse(line) as StoreMessage;
-      if (message.type === 'roles' || message.type === 'writes') {
-        const push = this.#inPanelTime(message);
-        for (const listener of this.#listeners) listener(push);
-        continue;
-      }
-      const response = this.#pending.get(message.id);
-      this.#pending.delete(message.id);
-      if (message.type === 'result') response?.resolve(message.result);
-      else response?.reject(new OrreryError('store-call-failed', { reason: message.error }));
-    }
   }
 }

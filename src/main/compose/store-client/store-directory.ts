@@ -6,11 +6,12 @@ import { OrreryError } from '#protocol/errors.ts';
 import type { Login, StoreServer } from '#protocol/store-client.ts';
 import type { ReadableSystem, ReadFailure, ServerProbe } from '#protocol/store-reading.ts';
 import type { ProjectContainer } from '#core/shared/services/container.ts';
-import type { Place } from '#core/compose/resilience/recording/reading.ts';
 import { ReadableServers, type ReadableProject, type ReadableServer } from './readable-servers.ts';
 import type { StoreClient } from './store-client.ts';
 
-const KINDS: Record<ReadableSystem, Place['kind']> = {
+type StoreKind = 'table' | 'collection' | 'keys';
+
+const KINDS: Record<ReadableSystem, StoreKind> = {
   postgres: 'table',
   mysql: 'table',
   mongodb: 'collection',
@@ -25,7 +26,7 @@ type Probed = { server: ReadableServer; result: Access | ReadFailure | { status:
 type Member = { server: ReadableServer; access: Access };
 export type Store = {
   name: string;
-  kind: Place['kind'];
+  kind: StoreKind;
   home: string | null;
   primary: Member;
   members: ReadableServer[];

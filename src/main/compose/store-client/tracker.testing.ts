@@ -4,13 +4,24 @@ import { trackServer } from '#containers/compose/store-client/trackers/track-ser
 import type { RowChange, TrackingAction } from '#protocol/store-changes.ts';
 import type { Login } from '#protocol/store-client.ts';
 import type { ReadableSystem } from '#protocol/store-reading.ts';
-import type { TrackedStores } from '../sandbox/tracked-stores.ts';
+import type { TrackedStores } from '../sandbox/stores/tracked-stores.ts';
 
 export type Tracked = Pick<
   TrackedStores,
-  'save' | 'restore' | 'changes' | 'pause' | 'fail' | 'expire' | 'spare' | 'skipIds' | 'rows' | 'add' | 'tables'
+  | 'save'
+  | 'restore'
+  | 'changes'
+  | 'pause'
+  | 'fail'
+  | 'expire'
+  | 'spare'
+  | 'skipIds'
+  | 'rows'
+  | 'add'
+  | 'tables'
+  | 'writingFunctions'
 > & {
-  hasLockWait(): Promise<boolean | undefined>;
+  hasLockWait(ports?: number[]): Promise<boolean | undefined>;
 };
 
 /** The first login is the accepted one. Like the panel, it repeats a call that has `failed`. */
@@ -26,13 +37,14 @@ export async function track(
     if (result.status !== 'done') throw new Error(result.cause);
     return result;
   };
-  const { tables = [] } = await send({ type: 'start', data: 'disposable', logins });
+  const { tables = [], writingFunctions = [] } = await send({ type: 'start', data: 'disposable', logins });
   let lastState = 0;
   return {
     save: () => send({ type: 'save', state: (lastState += 1) }).then(() => lastState),
     restore: (state) => send({ type: 'restore', state }).then(() => undefined),
     tables,
-    hasLockWait: () => send({ type: 'locks' }).then(({ hasLockWait }) => hasLockWait),
+    writingFunctions,
+    hasLockWait: (ports) => send({ type: 'locks', ...(ports && { ports }) }).then(({ hasLockWait }) => hasLockWait),
     fail: (_, ms) => send({ type: 'fail', ms }).then(() => undefined),
     changes: () => send({ type: 'changes' }).then(({ changes }) => changes),
     rows: (_, table) => send({ type: 'rows', table }).then(({ changes }) => changes),

@@ -112,6 +112,7 @@ class AttachedTap implements Tap {
   readonly #clock: SidecarClock | undefined;
   /** Receivers of the requested clock readings, in order; null once the tap's output has ended. */
   #clockReaders: PromiseWithResolvers<number>[] | null = [];
+  readonly #bodyParts: string[] = [];
   #learning: { listener: LessonListener; end(): void } | null = null;
   #onGated: (event: GateEvent) => void = () => undefined;
   #lastCommandNumber = 0;
@@ -263,7 +264,11 @@ class AttachedTap implements Tap {
       await this.#clock?.check(message.atMs, arrivedMs);
       this.#reports.publish(time ? reportInPanelTime(message, time) : message);
     } else if (message.type === 'lesson') {
-      this.#learning?.listener.onLesson(time ? lessonInPanelTime(message.lesson, time) : message.lesson);
+      const { lesson } = message;
+      if ('body' in lesson) lesson.body = this.#bodyParts.splice(0).join('') + lesson.body;
+      this.#learning?.listener.onLesson(time ? lessonInPanelTime(lesson, time) : lesson);
+    } else if (message.type === 'body') {
+      this.#bodyParts.push(message.bytes);
     } else if (message.type === 'gated') {
       this.#onGated(message.event);
     } else {

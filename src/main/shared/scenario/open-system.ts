@@ -137,7 +137,7 @@ export function resolveUrl(snapshot: ClusterSnapshot, address: string, allowed: 
 }
 
 /** While a copy is open, a local URL with the original's port must not reach the original. */
-export function onCopy(address: string, { nodes }: ClusterSnapshot): string {
+function onCopy(address: string, { nodes }: ClusterSnapshot): string {
   const url = URL.parse(address);
   const port = Number(url?.port || (url?.protocol === 'https:' ? 443 : 80));
   const relayed = nodes.flatMap(({ service }) => service?.ports ?? []).find(({ original }) => original === port);

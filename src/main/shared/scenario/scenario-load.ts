@@ -6,7 +6,7 @@ import { planOf } from '#core/shared/load/plan-text.ts';
 import { remoteHost } from '#core/shared/load/remote-host.ts';
 import { type Scenario, targetOf } from '#core/shared/scenario/scenario-schema.ts';
 import { loadDurationMs } from '#core/shared/scenario/schedule.ts';
-import { type AllowedHosts, onCopy, requireAllowedHosts, waitForHttpResponse, resolveUrl } from './open-system.ts';
+import { type AllowedHosts, requireAllowedHosts, waitForHttpResponse, resolveUrl } from './open-system.ts';
 
 export type RunningLoad = {
   /**
@@ -29,8 +29,7 @@ export async function startLoad(
   const { load, seed, name } = scenario;
   if (load === undefined) return null;
   const snapshot = await client.call('cluster.picture', undefined, { signal });
-  const given = targetOf(load, (address) => resolveUrl(snapshot, address, allowRemote));
-  const target = given.kind === 'http' ? { ...given, url: onCopy(given.url, snapshot) } : given;
+  const target = targetOf(load, (address) => resolveUrl(snapshot, address, allowRemote));
   const host = remoteHost(target);
   if (host !== null) requireAllowedHosts([host], allowRemote);
   if (snapshot.project !== null && target.kind === 'http') await waitForHttpResponse(target.url, signal);

@@ -55,9 +55,7 @@ test.each<[string, Cell[], WeaknessKind, boolean]>([
   ['a milder one hid', [weak('refused', 'crashes')], 'no-recovery', true],
   ['another fault showed, and this one could not see', [weak('hung', 'no-timeout'), UNSEEN], 'no-timeout', false],
   ['no fault showed, and this one could not see', [cellOf('hung'), UNSEEN], 'no-timeout', true],
-  ['another fault showed, and this one ruled out', [weak('cut', 'lost-work'), cellOf('refused')], 'lost-work', true],
-  ['another fault tore by chance', [weak('cut', 'partial-write'), cellOf('refused')], 'partial-write', false],
-  ['no fault tore', [cellOf('cut'), cellOf('refused')], 'partial-write', true],
+  ['another fault showed, and this one ruled out', [weak('cut', 'pool-leak'), cellOf('refused')], 'pool-leak', true],
 ])('a weak spot that %s', (_, before, kind, isNew) => {
   expect(worse(reportOf(...before), weak('refused', kind))).toEqual(isNew ? [`new weak spot: ${kind}`] : []);
 });

@@ -4,7 +4,6 @@
  */
 import { z } from 'zod';
 import { exceeds, TOLERANCES } from '../../../shared/statistics.ts';
-import { pinnedDestination } from '../audit/pinned.ts';
 import { OVERDUE_MS } from '../claims/earlier-wait.ts';
 import { isOnEdge, type ServiceEdge } from '../edge.ts';
 import { maxOf } from '../facts/calls.ts';
@@ -12,7 +11,7 @@ import { isFailing, type OperationResult } from '../facts/operations.ts';
 import { isRare } from '../facts/traffic-pattern.ts';
 import { formatRoundedMs, message, type ResilienceMessage } from '../message.ts';
 import { FAULT_NAMES } from '../recording/events.ts';
-import type { Cell, CellState, Weakness } from '../claims/cell.ts';
+import type { Cell, CellState } from '../claims/cell.ts';
 import { requestsOf } from '../result/comparison.ts';
 import { FIRST_FAULTS } from '../result/coverage.ts';
 import type { ConnectionRow, ResilienceReport } from '../result/report.ts';
@@ -21,8 +20,6 @@ const STATES = ['fine', 'slower', 'broken', 'weak', 'unclear'] as const satisfie
 export const entrySchema = z.object({
   state: z.enum(STATES),
   weaknesses: z.array(z.string()).default([]),
-  /** Each write that has a race, with its effect. */
-  races: z.array(z.string()).optional(),
   /** The kinds of weak spots that the check could not see. */
   unseen: z.array(z.string()).optional(),
   /** Latency that the fault added to the slowest operation, ms. */
@@ -48,16 +45,11 @@ export const entrySchema = z.object({
         connections: z.number().exactOptional(),
         outageMs: z.number().exactOptional(),
         earlierFaults: z.array(z.enum(FAULT_NAMES)).exactOptional(),
-        storedOnce: z.array(z.string()).exactOptional(),
-        destinations: z.array(pinnedDestination).exactOptional(),
-        unmarked: z.array(z.string()).exactOptional(),
       }),
     )
     .optional(),
 });
 export type BaselineEntry = z.infer<typeof entrySchema>;
-
-export const raceOf = ({ race }: Weakness): string[] => (race ? [`${race.request}: ${race.effect}`] : []);
 
 /** Describes the first way, other than a new weak spot, in which the check is worse than `before`; null if there is none. */
 export function findRegression(before: BaselineEntry, cell: Cell, after: BaselineEntry): ResilienceMessage | null {
@@ -84,26 +76,12 @@ export function findRegression(before: BaselineEntry, cell: Cell, after: Baselin
 export function toEntry({ rows }: ResilienceReport, edge: ServiceEdge, cell: Cell): BaselineEntry {
   const row = rows.find((one) => isOnEdge(one, edge));
   const { state, weaknesses, unseen } = cell;
-  const races = weaknesses.flatMap(raceOf).toSorted();
-  const shownBy = weaknesses.flatMap(({ kind, shownBy: own }) => {
-    const all = weaknesses.flatMap((one) => (one.kind === kind && one.shownBy) || []);
-    const storedOnce = [...new Set(all.flatMap((one) => one.storedOnce ?? []))];
-    const pinned = all.flatMap((one) => one.destinations ?? []);
-    const destinations = [...new Map(pinned.map((one) => [`${one.request} ${one.name}`, one])).values()];
-    const unmarked = all.flatMap((one) => one.unmarked ?? []);
-    const united = {
-      ...(storedOnce.length > 0 && { storedOnce }),
-      ...(destinations.length > 0 && { destinations }),
-      ...(unmarked.length > 0 && { unmarked }),
-    };
-    return own ? [[kind, { ...own, ...united }] as const] : [];
-  });
+  const shownBy = weaknesses.flatMap(({ kind, shownBy: own }) => (own ? [[kind, own] as const] : []));
   const unaffected =
     FIRST_FAULTS.includes(cell.fault) && (state === 'broken' || state === 'weak') ? operationsIn(cell, copes) : [];
   return {
     state,
     weaknesses: [...new Set(weaknesses.map(({ kind }) => kind))].toSorted(),
-    ...(races.length > 0 && { races }),
     ...(unseen && { unseen: unseen.map(({ kind }) => kind).toSorted() }),
     ...addedLatencyOf(row, cell),
     ...timeoutOf(cell),

@@ -17,21 +17,20 @@ import {
 } from '../edge.ts';
 import { message, type ResilienceMessage } from '../message.ts';
 import { FAULT_NAMES, type AnyFault, type FaultName } from '../recording/events.ts';
-import { entrySchema, findRegression, raceOf, toEntry, type BaselineEntry } from './baseline-entry.ts';
+import { entrySchema, findRegression, toEntry, type BaselineEntry } from './baseline-entry.ts';
 import type { Cell, Weakness } from '../claims/cell.ts';
 import { cellsOf, sortRetested, whyNotFixed } from '../result/comparison.ts';
 import type { Fix, Unconfirmed } from '../result/fix.ts';
 import { isStoreLink } from '../result/coverage.ts';
 import { checksOf, REPORT_VERSION, type ResilienceReport } from '../result/report.ts';
-import { changedDestinations, pinnedDestination } from '../audit/pinned.ts';
-import { destinationsOf, destinationsToPin } from '../audit/summary.ts';
 import { compareWrites, writeEntries, writeEntriesOf } from './write-entries.ts';
+import { certainFindingsOf, writesWithoutVerdict } from '../result/open-results.ts';
 
 /**
  * Raised by a release that finds more in an unchanged project. A baseline of an earlier revision cannot tell such a
- * finding from a regression, so what is worse is listed, and does not fail the run.
+ * finding from a regression, so what is worse makes the run inconclusive.
  */
-const REVISION = 3;
+const REVISION = 4;
 
 const entries = z.record(z.string(), z.partialRecord(z.enum(FAULT_NAMES), entrySchema));
 /** `services` is missing in the baselines of earlier releases, which know only the first faults and weak spots. */
@@ -42,21 +41,23 @@ const baselineFile = z.object({
   services: entries.optional(),
   /** The requests that Orrery sent, masked. Missing in the baselines of earlier releases. */
   requests: z.array(z.string()).optional(),
-  /** Where the audited writes landed. */
-  destinations: z.array(pinnedDestination).optional(),
   /** Set if it was written in a sandbox. */
   writes: writeEntries.optional(),
+  /** The writes that had no verdict. */
+  untested: z.array(z.string()).optional(),
+  /** Why single findings were accepted. Their weak spots are among the entries. */
+  accepted: z.array(z.object({ id: z.string(), finding: z.string(), reason: z.string() })).optional(),
 });
 export type Baseline = z.infer<typeof baselineFile>;
 
-const isOlder = ({ revision = 0 }: Baseline): boolean => revision < REVISION;
+export const isOlder = ({ revision = 0 }: Baseline): boolean => revision < REVISION;
 
 const kindsOf = (some: readonly Weakness[]): string => [...new Set(some.map(({ kind }) => kind))].toSorted().join(', ');
 const isConclusive = ({ state }: Cell): boolean => state !== 'unclear';
 const keyOf = (edge: ServiceEdge): string => (isService(edge) ? edge.from : connectionKey(edge));
 
 /** Builds a baseline from a report. Inconclusive checks are left out, because they have no result to compare with. */
-function baselineOf(report: ResilienceReport): Baseline {
+export function baselineOf(report: ResilienceReport): Baseline {
   const sectionOf = (ofServices: boolean) => {
     const checks = checksOf(report).filter(({ edge, cell }) => isService(edge) === ofServices && isConclusive(cell));
     const groups = [...Map.groupBy(checks, ({ edge }) => keyOf(edge))].toSorted(([a], [b]) => (a < b ? -1 : 1));
@@ -73,12 +74,12 @@ function baselineOf(report: ResilienceReport): Baseline {
     connections: sectionOf(false),
     ...(report.services && { services: sectionOf(true) }),
     requests: (report.requests ?? []).map(({ request }) => request).toSorted(),
-    ...(report.audit && { destinations: destinationsToPin(report.audit) }),
-    ...(report.writes && { writes: writeEntriesOf(report.writes) }),
+    ...(report.writes && { writes: writeEntriesOf(report.writes), untested: writesWithoutVerdict(report).toSorted() }),
   };
 }
 
-export const baselineText = (report: ResilienceReport): string => `${JSON.stringify(baselineOf(report), null, 2)}\n`;
+export const textOf = (baseline: Baseline): string => `${JSON.stringify(baseline, null, 2)}\n`;
+export const baselineText = (report: ResilienceReport): string => textOf(baselineOf(report));
 
 /** Maximum size of a baseline file, enough for about 1,000 connections. */
 export const BASELINE_BYTES_MAX = 1024 * 1024;
@@ -124,15 +125,19 @@ export type BaselineComparison = {
    */
   excluded: number;
   /**
-   * Checks that are new since the baseline and found no weak spot. New checks with a weak spot are listed in `worse`, unless
-   * the baseline is outdated.
+   * Checks that are new since the baseline and found no weak spot. New checks with a weak spot are listed in `worse`, or in
+   * `notCompared` if the baseline is outdated.
    */
   added: BaselineDifference[];
+  /** The writes without a verdict that the baseline does not know. */
+  untested: string[];
+  /** The number of findings that are open, whether the baseline has them or not. */
+  open: number;
   /** Weak spots of the baseline that are gone. */
   fixed: Fix[];
   /** Those that this run neither shows nor shows to be fixed. */
   unconfirmed: Unconfirmed[];
-  /** Whether the baseline has an earlier revision, and so guards against nothing until it is written again. */
+  /** Whether the baseline has an earlier revision, and so cannot tell a regression until it is written again. */
   isOutdated: boolean;
 };
 
@@ -145,32 +150,15 @@ function entriesOf({
   return (edge, fault) => byKey.get(normalizeEdge(keyOf(edge)))?.[fault];
 }
 
-const unevenIn = ({ destinations = [] }: Weakness['shownBy'] = {}): string[] =>
-  destinations.flatMap(({ request, name, isUneven }) => (isUneven ? `${request} ${name}` : []));
-
 /** Whether the baseline already has this weak spot. */
-function isListed(baseline: Baseline, edge: ServiceEdge, fault: FaultName, weakness: Weakness): boolean {
-  const { kind, said, shownBy } = weakness;
-  // What goes wrong without a fault belongs to no particular check, so any entry may list that kind in those places.
-  if (said.text.startsWith('resilience.weak.unfaulted.')) {
-    const known = Object.values({ ...baseline.connections, ...baseline.services })
-      .flatMap((faults) => Object.values(faults))
-      .flatMap((entry) => unevenIn(entry.shownBy?.[kind]));
-    const places = [...known, ...unevenIn({ destinations: baseline.destinations ?? [] })];
-    return known.length > 0 && unevenIn(shownBy).every((place) => places.includes(place));
-  }
-  // A write that is not atomic is torn by whichever fault happens to fall between its steps.
-  if (kind === 'partial-write')
-    return Object.entries({ ...baseline.connections, ...baseline.services })
-      .filter(([key]) => subjectOf(key).from === edge.from)
-      .some(([, faults]) => Object.values(faults).some(({ weaknesses }) => weaknesses.includes(kind)));
+function isListed(baseline: Baseline, edge: ServiceEdge, fault: FaultName, { kind }: Weakness): boolean {
   // A more harmful weak spot that supersedes this one has hidden it.
-  const hiding = CLAIMS.slice(0, WEAKNESS_KINDS.indexOf(kind)).filter(({ supersedes }) => supersedes?.includes(kind));
+  const hiding = CLAIMS.filter(
+    (claim) => claim.supersedes?.includes(kind) && WEAKNESS_KINDS.indexOf(claim.kind) < WEAKNESS_KINDS.indexOf(kind),
+  );
   const kinds = [kind, ...hiding.map((claim) => claim.kind)];
   const entryOf = entriesOf(baseline);
   const own = entryOf(edge, fault);
-  // One check holds the races of all of a service's writes.
-  if (own?.races !== undefined && raceOf(weakness).some((race) => !own.races?.includes(race))) return false;
   // A check that could not decide the claim leaves it to the other faults on the connection.
   const deciding = own === undefined || own.unseen?.includes(kind) ? FAULT_NAMES : [fault];
   return deciding.some((name) => kinds.some((one) => entryOf(edge, name)?.weaknesses.includes(one)));
@@ -196,47 +184,37 @@ function retestBaseline(baseline: Baseline, report: ResilienceReport) {
   return sortRetested(report, retested);
 }
 
-/** A destination that has gone or changed is reported at the first check that counted writes. */
-function compareDestinations(
-  baseline: Baseline,
-  report: ResilienceReport,
-): Pick<BaselineComparison, 'worse' | 'notCompared'> {
-  const [{ audit }, checks] = [report, checksOf(report)];
-  const check = checks.find(({ cell }) => cell.counted !== undefined) ?? checks[0];
-  if (audit === undefined || check === undefined) return { worse: [], notCompared: [] };
-  const expected = (baseline.destinations ?? []).filter(({ request, name }) =>
-    audit.requests.some(
-      (sent) =>
-        sent.request === request && !sent.rejected.some(({ key, reason }) => key === name && reason === 'ignored'),
-    ),
-  );
-  const { read = [], unread = [] } = Object.groupBy(expected, ({ name }) =>
-    audit.unread.some((one) => name.startsWith(`${one.store}: ${one.name ?? ''}`)) ? 'unread' : 'read',
-  );
-  const differences = (pinned: typeof expected): BaselineDifference[] =>
-    changedDestinations(pinned, destinationsOf(audit)).map((said) => ({
-      edge: keyOf(check.edge),
-      fault: check.cell.fault,
-      said,
-    }));
-  return { worse: differences(read), notCompared: differences(unread) };
-}
-
 export function compareWithBaseline(baseline: Baseline, report: ResilienceReport): BaselineComparison {
   const result = compareStrictly(baseline, report);
   if (!isOlder(baseline)) return result;
-  return { ...result, worse: [], added: [...result.worse, ...result.added], isOutdated: true };
+  return { ...result, worse: [], notCompared: [...result.worse, ...result.notCompared], isOutdated: true };
+}
+
+/** Unlike a baseline, an earlier run accepts nothing. A check that it left out may have had the same weak spot. */
+export function compareRuns(earlier: Baseline, report: ResilienceReport): BaselineComparison {
+  const result = compareWithBaseline(earlier, report);
+  const { worse = [], unknown = [] } = Object.groupBy(result.worse, ({ edge, fault }) =>
+    fault in { ...earlier.connections[edge], ...earlier.services?.[edge], ...earlier.writes?.[edge]?.faults }
+      ? 'worse'
+      : 'unknown',
+  );
+  const said = message('resilience.baseline.not-run');
+  return { ...result, worse, notCompared: [...unknown.map((one) => ({ ...one, said })), ...result.notCompared] };
 }
 
 function compareStrictly(baseline: Baseline, report: ResilienceReport): BaselineComparison {
-  const [writes, destinations] = [compareWrites(baseline.writes, report), compareDestinations(baseline, report)];
+  const writes = compareWrites(baseline.writes, report);
   const { fixed, unconfirmed } = retestBaseline(baseline, report);
   const result: BaselineComparison = {
     ...writes,
-    worse: [...writes.worse, ...destinations.worse],
-    notCompared: [...writes.notCompared, ...destinations.notCompared],
+    worse: [...writes.worse],
+    notCompared: [...writes.notCompared],
     fixed: [...writes.fixed, ...fixed],
     unconfirmed: [...writes.unconfirmed, ...unconfirmed],
+    untested: writesWithoutVerdict(report).filter(
+      (one) => !baseline.writes?.[one] && !baseline.untested?.includes(one),
+    ),
+    open: certainFindingsOf(report).length,
     isOutdated: false,
   };
   const saved = Object.entries({ ...baseline.connections, ...baseline.services });
@@ -286,13 +264,13 @@ function whyNotCompared(report: ResilienceReport, key: string, fault: FaultName)
 
 /** Summarizes a comparison, such as "Nothing is worse than base.json; checks compared: 4; could not be compared: 2". */
 export function describeComparison(
-  { compared, worse, notCompared, excluded, added, unconfirmed, isOutdated }: BaselineComparison,
+  { compared, worse, notCompared, excluded, added, unconfirmed, open, isOutdated }: BaselineComparison,
   file: string,
 ): ResilienceMessage[] {
-  const kind = worse.length > 0 ? 'worse' : compared === 0 ? 'nothing' : 'same';
+  const kind = worse.length > 0 ? 'worse' : compared === 0 ? 'nothing' : open > 0 ? 'open' : 'same';
   const counts = { 'not-compared': notCompared.length, excluded, new: added.length };
   return [
-    message(`resilience.comparison.${kind}`, { file, compared, count: worse.length }),
+    message(`resilience.comparison.${kind}`, { file, compared, count: worse.length, open }),
     ...(['not-compared', 'excluded', 'new'] as const).flatMap((name) =>
       counts[name] === 0 ? [] : message(`resilience.comparison.${name}`, { count: counts[name] }),
     ),

@@ -10,6 +10,9 @@ import { outcomeOf } from './outcome.ts';
 import { reportJunit } from '../formats/report-junit.ts';
 import { reportMarkdown } from '../formats/report-markdown.ts';
 import type { ResilienceReport } from '../result/report.ts';
+import { findingsOf } from '../result/findings.ts';
+import { withAccepted } from './accept.ts';
+import type { Finding } from '../result/finding.ts';
 
 const quote = (text: string) => message('resilience.said.quote', { text });
 const weak = (kind: WeaknessKind, text: string): { weaknesses: Weakness[] } => ({
@@ -49,7 +52,7 @@ test('Markdown has no new weak spot for an unchanged project, and no known one w
     '### Known weak spots',
     '### Notes',
   ]);
-  expect(titlesIn(gateOf(AFTER))).toEqual(['## Resilience of shop: passed', '### Weak spots', '### Notes']);
+  expect(titlesIn(gateOf(AFTER))).toEqual(['## Resilience of shop: failed', '### Weak spots', '### Notes']);
 });
 
 test.each([
@@ -79,11 +82,22 @@ test('JUnit fails the run and the check that is worse, but not a known weak spot
 
 test('JUnit reports an inconclusive check as an error only if the baseline has its verdict', () => {
   const report = reportOf(hung, cellOf('cut', { state: 'unclear', said: [quote('a gap')] }));
-  expect(countsIn(reportJunit(gateOf(report)))).toBe('tests="3" failures="0" errors="0" skipped="1"');
+  expect(countsIn(reportJunit(gateOf(report, report)))).toBe('tests="3" failures="0" errors="0" skipped="1"');
   expect(countsIn(reportJunit(gateOf(report, BEFORE)))).toBe('tests="3" failures="0" errors="2" skipped="0"');
+});
+
+test('without a baseline, JUnit fails the run and each weak check', () => {
+  expect(countsIn(reportJunit(gateOf(AFTER)))).toBe('tests="4" failures="3" errors="0" skipped="0"');
+});
+
+test('a finding under traffic is accepted by itself', () => {
+  const [first, second] = findingsOf(AFTER) as [Finding, Finding];
+  const one = withAccepted(null, AFTER, first, 'intended');
+  expect(compareWithBaseline(one, AFTER).worse).toHaveLength(1);
+  expect(outcomeOf(AFTER, compareWithBaseline(withAccepted(one, AFTER, second, 'later'), AFTER))).toBe('done');
 });
 
 test('JUnit escapes markup, and drops what XML forbids', () => {
   const xml = reportJunit(gateOf(reportOf(cellOf('cut', weak('repeated-write', '"<a>&\u0000\uFFFF\uD800😀')))));
-  expect(xml).toContain('<system-out>&#34;&#60;a&#62;&#38;   😀</system-out>');
+  expect(xml).toContain('>&#34;&#60;a&#62;&#38;   😀</failure>');
 });

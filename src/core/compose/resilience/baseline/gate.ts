@@ -3,12 +3,12 @@ import { connectionKey, isService, normalizeEdge, type ServiceEdge } from '../ed
 import type { FaultName } from '../recording/events.ts';
 import type { BaselineComparison, BaselineDifference } from './baseline.ts';
 import { checksShowing } from '../result/comparison.ts';
-import type { outcomeOf } from './outcome.ts';
+import type { Outcome } from './outcome.ts';
 import { weaknessesOf, type ReportedWeakness, type ResilienceReport } from '../result/report.ts';
 
 export type Gate = {
   report: ResilienceReport;
-  outcome: ReturnType<typeof outcomeOf>;
+  outcome: Outcome;
   /** Null without a baseline. */
   comparison: BaselineComparison | null;
   /** Sentences that sum up the comparison. */

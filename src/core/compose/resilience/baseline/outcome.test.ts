@@ -208,8 +208,8 @@ describe('against a baseline', () => {
     expect(read(released)).toEqual(JSON.parse(released));
     const now = (state: CellState) =>
       report([{ ...row('store', cell(state)), from: 'api' }], { only: ['api -> store'] });
-    const listed = (state: CellState) => compareWithBaseline(read(released), now(state)).added.length;
-    expect([listed('broken'), listed('weak'), outcome(now('weak'), released)]).toEqual([0, 1, 'done']);
+    const listed = (state: CellState) => compareWithBaseline(read(released), now(state)).notCompared.length;
+    expect([listed('broken'), listed('weak'), outcome(now('weak'), released)]).toEqual([0, 1, 'inconclusive']);
   });
 });
 

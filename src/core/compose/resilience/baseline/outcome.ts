@@ -1,34 +1,53 @@
 /** The overall result of a run, from which its exit code follows. Pure. */
-import { isAuditBlocked } from '../audit/summary.ts';
 import type { BaselineComparison } from './baseline.ts';
-import { isExcluded } from '../experiments/write-row.ts';
+import { isExcluded } from '../experiments/model/write-row.ts';
 import { coverageOf } from '../result/coverage.ts';
 import { invalidatesRun } from '../facts/preflight.ts';
+import { certainFindingsOf, writesWithoutVerdict } from '../result/open-results.ts';
 import type { ResilienceReport } from '../result/report.ts';
 
-/**
- * Returns the overall result of a run. The run fails if it was aborted, if it left the project broken, or if it is
- * worse than the baseline, for example because of a new weak spot. Without a baseline, `comparison` is null and weak
- * spots do not fail the run.
- */
-export function outcomeOf(
-  report: ResilienceReport,
-  comparison: BaselineComparison | null,
-): 'done' | 'failed' | 'inconclusive' {
-  if (report.leftWorking === false || report.end === 'aborted' || (comparison?.worse.length ?? 0) > 0) return 'failed';
-  if (report.end === 'stopped' || coverageOf(report).judged === 0) return 'inconclusive';
-  // The run is inconclusive if one of the user's requests never got a response or had its credentials rejected, because
-  // that request tested nothing.
-  if (report.requests?.some(invalidatesRun)) return 'inconclusive';
-  // The run is inconclusive if a container was not observed, because its connections may be missing from the report.
-  if ((report.unobserved ?? []).length > 0) return 'inconclusive';
-  // A user who names a write relies on its verdict.
-  if (report.writes?.some(isExcluded) && report.writes.some((row) => row.reason && !isExcluded(row)))
-    return 'inconclusive';
-  if (report.writes?.some(({ reason }) => reason?.text === 'resilience.write.untested.error')) return 'inconclusive';
-  // Whoever marks a write relies on its audit.
-  if (report.audit !== undefined && isAuditBlocked(report.audit)) return 'inconclusive';
-  return comparison !== null && (comparison.notCompared.length > 0 || comparison.compared === 0)
-    ? 'inconclusive'
-    : 'done';
+export type Outcome = 'done' | 'failed' | 'inconclusive';
+
+const hasNote = ({ notes }: ResilienceReport, name: string): boolean =>
+  notes.some(({ text }) => text === `resilience.${name}`);
+
+const hasFailed = ({ leftWorking, end }: ResilienceReport): boolean => leftWorking === false || end === 'aborted';
+
+/** There may be more shards than writes. */
+const isEmptyShard = ({ sandbox, writes = [], faults, end }: ResilienceReport): boolean =>
+  sandbox?.shard !== undefined &&
+  end === 'complete' &&
+  faults.length === 0 &&
+  writes.length > 0 &&
+  writes.every(isExcluded);
+
+/** Whether a run has tested what it was asked to, so that it can become a baseline. */
+export function isComplete(report: ResilienceReport): boolean {
+  const { end, requests = [], unobserved = [], writes = [], sandbox } = report;
+  return !(
+    hasFailed(report) ||
+    end === 'stopped' ||
+    coverageOf(report).judged === 0 ||
+    // A request that got no response, or whose credentials were rejected, has tested nothing.
+    requests.some(invalidatesRun) ||
+    // The connections of such a container may be missing.
+    unobserved.length > 0 ||
+    // A user who names a write, or a `--read`, relies on its verdict.
+    (!sandbox?.shard && writes.some(isExcluded) && writes.some((row) => row.reason && !isExcluded(row))) ||
+    (hasNote(report, 'note.reads-untested') && hasNote(report, 'note.data-untested')) ||
+    writes.some(({ reason }) => reason?.text === 'resilience.write.untested.error')
+  );
+}
+
+/** Without a baseline, `comparison` is null: no weak spot is accepted, and no write without a verdict is known. */
+export function outcomeOf(report: ResilienceReport, comparison: BaselineComparison | null): Outcome {
+  if (hasFailed(report) || (comparison?.worse ?? certainFindingsOf(report)).length > 0) return 'failed';
+  if (isEmptyShard(report)) return 'done';
+  // A smoke test that has failed may not have reached all of its writes. A baseline knows them.
+  const hasGaps =
+    comparison === null
+      ? writesWithoutVerdict(report).length > 0 ||
+        ['no-store', 'command-failed'].some((name) => hasNote(report, `write.${name}`))
+      : comparison.notCompared.length + comparison.untested.length > 0 || comparison.compared === 0;
+  return hasGaps || !isComplete(report) ? 'inconclusive' : 'done';
 }

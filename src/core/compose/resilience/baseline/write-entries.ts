@@ -3,16 +3,16 @@ import { z } from 'zod';
 import { isWeaknessKind } from '../claims/claims.ts';
 import {
   hasLostVerdict,
+  hasVerdict,
   isExcluded,
   isStillCause,
   TRIGGERS,
   type Cause,
-  type WriteCell,
   type WriteRow,
   type WriteWeakness,
-} from '../experiments/write-row.ts';
+} from '../experiments/model/write-row.ts';
 import { message, type ResilienceMessage } from '../message.ts';
-import { SETUPS, WRITE_FAULTS, type WriteFault } from '../recording/experiment-events.ts';
+import { meetsFewWrites, SETUPS, WRITE_FAULTS, type WriteFault } from '../recording/experiment-events.ts';
 import type { ResilienceReport } from '../result/report.ts';
 import { groupedByCause } from '../result/write-findings.ts';
 import { retestedWrites, weaknessesOf, withRetests, type EarlierWrite } from '../result/write-retest.ts';
@@ -38,8 +38,6 @@ export const writeEntries = z.record(
 );
 type WriteEntries = z.infer<typeof writeEntries>;
 type Difference = { edge: string; fault: WriteFault; said: ResilienceMessage };
-
-export const hasVerdict = ({ state }: WriteCell): boolean => state === 'fine' || state === 'weak';
 
 const causeOf = ({ requests, ...weakness }: WriteWeakness): z.infer<typeof cause> =>
   cause.parse({ ...weakness, ...(requests.length > 1 && { requests: requests.toSorted() }) });
@@ -79,13 +77,41 @@ function hidesFailure(one: Cause, before: readonly Cause[]): boolean {
   return one.kind !== 'partial-write' && same.length > 0 && same.every(({ kind }) => kind === 'partial-write');
 }
 
-/** A baseline that was written without a sandbox knows no write, so their weak spots are only listed. */
+/** Gives an entry the label of the only write that shows a word where the entry has a `*`, as it does after an upgrade. */
+export function withPresentLabels(entries: WriteEntries, rows: readonly WriteRow[]): WriteEntries {
+  const unknown = rows.flatMap(({ request }) => (request in entries ? [] : request));
+  const fits = (old: string, label: string): boolean => {
+    const [a = [], b = []] = [old, label].map((text) => text.split(/[/ ]/));
+    return a.length === b.length && a.every((part, index) => part === '*' || part === b[index]);
+  };
+  const gone = Object.keys(entries).filter((old) => rows.every(({ request }) => request !== old));
+  const labelOf = (old: string): string => {
+    const [label, ...others] = gone.includes(old) ? unknown.filter((one) => fits(old, one)) : [];
+    return label && others.length === 0 && gone.filter((one) => fits(one, label)).length === 1 ? label : old;
+  };
+  const relabel = (one: z.infer<typeof cause>) => ({
+    ...one,
+    ...(one.requests && { requests: one.requests.map(labelOf).toSorted() }),
+  });
+  return Object.fromEntries(
+    Object.entries(entries).map(([old, { changes, faults }]) => [
+      labelOf(old),
+      {
+        changes,
+        faults: Object.fromEntries(Object.entries(faults).map(([fault, causes]) => [fault, causes.map(relabel)])),
+      },
+    ]),
+  );
+}
+
 export function compareWrites(entries: WriteEntries | undefined, { writes = [], sandbox }: ResilienceReport) {
-  const earlier: EarlierWrite[] = Object.entries(entries ?? {}).map(([request, { changes, faults }]) => ({
-    request,
-    changes,
-    cells: WRITE_FAULTS.flatMap((fault) => (faults[fault] ? { fault, weaknesses: faults[fault] } : [])),
-  }));
+  const earlier: EarlierWrite[] = Object.entries(withPresentLabels(entries ?? {}, writes)).map(
+    ([request, { changes, faults }]) => ({
+      request,
+      changes,
+      cells: WRITE_FAULTS.flatMap((fault) => (faults[fault] ? { fault, weaknesses: faults[fault] } : [])),
+    }),
+  );
   const result = { compared: 0, excluded: 0, worse: [] as Difference[], added: [] as Difference[] };
   const notCompared: Difference[] = [];
   const newRaces = newRacesIn(writes, earlier);
@@ -103,8 +129,7 @@ export function compareWrites(entries: WriteEntries | undefined, { writes = [], 
         [...new Set(fresh.map(({ kind }) => kind))].toSorted().join(', '),
       ];
       result.compared += Number(isListed);
-      if (kinds !== '' && entries) result.worse.push({ ...check, said: message('resilience.worse.weak', { kinds }) });
-      else if (kinds !== '') result.added.push({ ...check, said: message('resilience.baseline.new-kind', { kinds }) });
+      if (kinds !== '') result.worse.push({ ...check, said: message('resilience.worse.weak', { kinds }) });
       else if (!isListed) result.added.push({ ...check, said: message('resilience.baseline.added') });
     }
   }
@@ -113,12 +138,15 @@ export function compareWrites(entries: WriteEntries | undefined, { writes = [], 
     // A queue is listed by its store alone.
     const places = (row?.changes ?? []).flatMap((place) => [place, place.split(': ')[0]]);
     const gone = changes.filter((place) => !places.includes(place)).join(', ');
-    for (const { fault } of cells) {
+    for (const { fault, weaknesses } of cells) {
       const cell = row?.cells.find((one) => one.fault === fault);
       const check = { edge: request, fault };
       // A narrowed run lacks the other half of a pair.
       const isNarrowed = fault === 'pair' && cell?.state === 'none' && writes.some(isExcluded);
-      if ((row && isExcluded(row)) || sandbox?.faults.includes(fault) === false || isNarrowed) result.excluded += 1;
+      // Only some writes meet each outage, and a new write can take another one's place.
+      const hasMoved = row?.reason === undefined && row && !cell && weaknesses.length === 0 && meetsFewWrites(fault);
+      if ((row && isExcluded(row)) || sandbox?.faults.includes(fault) === false || isNarrowed || hasMoved)
+        result.excluded += 1;
       else if (cell === undefined || hasLostVerdict(cell))
         notCompared.push({ ...check, said: cell?.said[0] ?? row?.reason ?? message('resilience.write.gone') });
       else if (gone)

@@ -3,14 +3,12 @@
  * one connection or service. The report is a table with a *row* for each of those, and a *cell* for each check.
  */
 import type { SettingTopic } from '../advice/settings-entry.ts';
-import type { PinnedDestination } from '../audit/pinned.ts';
-import type { Proof } from '../audit/proof.ts';
+import type { Proof, RaceProof, WriteStrip } from '../legacy/stored-results.ts';
 import type { WeaknessKind } from '../weakness-kind.ts';
 import type { CallerTiming } from '../facts/caller-timing.ts';
 import type { OperationResult } from '../facts/operations.ts';
 import { message, timed, type ResilienceMessage } from '../message.ts';
-import type { Circumstances, WriteStrip } from '../logs/circumstances.ts';
-import type { RaceProof } from '../races/proof.ts';
+import type { Circumstances } from '../logs/circumstances.ts';
 import type { FaultName } from '../recording/events.ts';
 import type { EvidenceStep } from '../facts/evidence-step.ts';
 
@@ -24,10 +22,6 @@ export type Exposure = { connections: number; outageMs: number };
 export type Conditions = Partial<Exposure> & {
   earlierFaults?: FaultName[];
   requests?: string[];
-  storedOnce?: string[];
-  destinations?: PinnedDestination[];
-  /** The writes that had no mark. With one, the same defect can show as another kind, or as an honest record. */
-  unmarked?: string[];
 };
 
 /** A weak spot. `said` describes it. The optional fields are missing in reports of earlier releases. */
@@ -42,12 +36,11 @@ export type Weakness = {
   /** The counterexample. The fault ended at `faultMs`, and the check at `watchedMs`. */
   evidence?: { steps: EvidenceStep[]; faultMs: number; watchedMs: number };
   shownBy?: Conditions;
-  /** The writes that were counted, if the audit found it. */
+  /** Set if the run before has shown it too. */
+  isKnown?: true;
+  /** Only in reports of earlier releases: the writes that were counted, and the two requests of a race. */
   proof?: Proof;
-  /** The two requests side by side, if `twice` found it. */
   race?: RaceProof;
-  /** Set if the packets alone did not show it. */
-  isCountedOnly?: true;
   circumstances?: Circumstances;
 };
 
@@ -68,12 +61,8 @@ export type Cell = Verdict & {
   recoveredMs: number | null;
   /** The kinds of weak spots whose claims hold. */
   held?: WeaknessKind[];
-  /** Where its writes were counted, and the kinds of weak spots that are ruled out in those places. */
-  counted?: { destinations: PinnedDestination[]; cleared: WeaknessKind[]; marked?: string[] };
   exposure?: Exposure;
-  /** Under `twice`: each request and destination that stores two equal writes in turn only once. */
-  storedOnce?: string[];
-  /** Under `cut`, for each marked write request with a weak spot. */
+  /** Only in reports of earlier releases. */
   strips?: WriteStrip[];
   /** By kind of weak spot, the observation that rules it out. */
   ruledOut?: Partial<Record<WeaknessKind, ResilienceMessage>>;
@@ -90,9 +79,6 @@ export type Cell = Verdict & {
 };
 
 export const isInconclusive = ({ state }: Pick<Cell, 'state'>): boolean => state === 'unclear';
-
-/** A check has one weak spot of each kind for each write that the audit found wrong. */
-export const spotOf = ({ kind, proof }: Weakness): string => `${kind} ${proof?.request ?? ''}`;
 
 export const labelOf = ({ kind, label }: Weakness): ResilienceMessage => label ?? message(`resilience.kind.${kind}`);
 

@@ -6,10 +6,6 @@
  */
 import type { Text } from '../../../shared/texts.ts';
 import type { SettingTopic } from '../advice/settings-entry.ts';
-import type { AuditedCheck } from '../audit/audited-check.ts';
-import type { Destination } from '../audit/destinations.ts';
-import type { TalliedWrite } from '../audit/outcome.ts';
-import type { Tally } from '../audit/tally.ts';
 import type { CheckFacts } from '../facts/check-facts.ts';
 import { message, type ResilienceMessage } from '../message.ts';
 import type { Call, EventOf, FaultName } from '../recording/events.ts';
@@ -21,7 +17,7 @@ import type { WeaknessKind } from '../weakness-kind.ts';
 export const NETWORK_FAULTS: readonly FaultName[] = ['slow', 'hung', 'refused', 'cut'];
 
 /** Something that was observed, and that could have refuted a claim. */
-export type Witness = Call | MessageBatch | EventOf<'started' | 'exited' | 'write'>;
+export type Witness = Call | MessageBatch | EventOf<'started' | 'exited'>;
 
 type Holds = {
   is: 'holds';
@@ -76,20 +72,6 @@ type Unobservable = { is: 'unobservable'; reason: ResilienceMessage };
 
 export type Result = Holds | Violated | NotApplicable | Inconclusive | Unobservable;
 
-/** What refutes a claim about stored writes. */
-export type Discrepancy = {
-  description: ResilienceMessage;
-  label?: ResilienceMessage;
-  remedy?: ResilienceMessage;
-  /** The marked writes that show it. */
-  writes: readonly TalliedWrite[];
-  /** The destinations that lack writes, which may yet arrive, and those that are wrong for good. */
-  lacking: readonly Destination[];
-  wrong: readonly Destination[];
-  /** Set if it may be a coincidence. It is a weak spot only if a repeat of the check shows it too. */
-  mayBeChance?: boolean;
-};
-
 export type Claim = {
   kind: WeaknessKind;
   faults: readonly FaultName[];
@@ -104,8 +86,6 @@ export type Claim = {
   /** `resilience.title.KIND`, `resilience.kind.KIND`, `resilience.remedy.KIND`, and its other messages. */
   texts: Record<string, Text>;
   evaluate(facts: CheckFacts): Result;
-  /** For a claim about stored writes: what refutes it in the counts, if anything. Asked again after each later count. */
-  audit?(tally: Tally, check: AuditedCheck): Discrepancy | null;
 };
 
 /** A pass. `describe` gets the number of witnesses. Without any witness, the result is inconclusive instead. */

@@ -7,7 +7,7 @@ import { isRare } from '../facts/traffic-pattern.ts';
 import type { Usage } from '../facts/usage.ts';
 import { message } from '../message.ts';
 import type { Call } from '../recording/events.ts';
-import { holds, inconclusive, notApplicable, unobservable, violated, type Claim, type Result } from './claim.ts';
+import { holds, inconclusive, unobservable, violated, type Claim, type Result } from './claim.ts';
 import { stopOf, type Stop } from './ignores-stop.ts';
 
 /** The signal arrives a little after Orrery asks for it, so a request that ends sooner may not have met it. */
@@ -26,7 +26,6 @@ function drainsAtStop(facts: CheckFacts): Result {
   const stop = stopOf(facts);
   const served = usages.filter(({ parents, traffic }) => parents.size > 0 && !isRare(traffic));
   if (stop === null) return inconclusive(message('resilience.said.not-restarted'));
-  if (served.length === 0 && facts.isAudited) return notApplicable('the audit judges the work in progress');
   if (served.length === 0)
     return unobservable(message(`resilience.unseen.${normal.serves(edge.from) ? 'requests' : 'work'}-at-stop`));
   if (nowMs - stop.exitMs < REPORTED_WITHIN_MS)

@@ -280,7 +280,6 @@ test.each<Row>([
     'inconclusive: said.not-restarted; awaits fault',
   ],
   ['without a signal', { fault: 'stop', traffic: started(99) }, 'inconclusive: said.not-restarted; awaits fault'],
-  ['after a kill', { fault: 'kill', signalMs: 100, traffic: started(100) }, 'holds: 1 witnesses'],
 ])('a restart %s', (_, check, summary) => {
   expect(summaryOf({ evaluate: exposure }, check)).toBe(summary);
 });

@@ -9,7 +9,7 @@ import { operationKey } from '../facts/usage.ts';
 import { servedCalls } from '../facts/writes.ts';
 import { message } from '../message.ts';
 import type { Call } from '../recording/events.ts';
-import { holds, inconclusive, notApplicable, NETWORK_FAULTS, type Result, type Witness } from './claim.ts';
+import { holds, inconclusive, NETWORK_FAULTS, type Result, type Witness } from './claim.ts';
 import { OVERDUE_MS, SHORT_WAIT_MS, waitingAgain } from './earlier-wait.ts';
 
 /** The outage of a connection that is kept open. Common clients that limit their reconnects give up after 6 to 20 s. */
@@ -25,6 +25,7 @@ export const SAMPLES = {
   refused: { uses: 60, ms: 4_000 },
   cut: { uses: 24, ms: 8_000 },
 } as const;
+const isNetworkFault = (fault: string): fault is keyof typeof SAMPLES => fault in SAMPLES;
 const MIN_FAULT_MS = 3_000;
 /** Maximum wait for the first use of a connection with frequent traffic, and for each of its operations and jobs. */
 const FIRST_USE_MS = 17_000;
@@ -89,7 +90,7 @@ export function messagesFlow({ timeline, edge, usage: { traffic }, during }: Che
 
 export function exposure(facts: CheckFacts): Result {
   const { fault, edge, timeline, trial, usage } = facts;
-  if (fault === 'restarted' || fault === 'stop' || fault === 'start' || fault === 'kill') {
+  if (!isNetworkFault(fault)) {
     // A service may crash and be restarted before its signal, which is not the restart under test.
     const sinceMs = isService(edge) ? (trial.phases.signalled ?? Infinity) : trial.atMs;
     const hasRestarted = timeline.startedMs(edge.to) >= sinceMs;
@@ -97,7 +98,6 @@ export function exposure(facts: CheckFacts): Result {
       ? holds(faultWitnesses(facts))
       : inconclusive(message('resilience.said.not-restarted'), isService(edge) ? { awaits: 'fault' } : {});
   }
-  if (fault === 'twice') return notApplicable('its rounds show whether calls overlapped');
   if (facts.exits.length > 0 && facts.faultMs >= MIN_FAULT_MS) return holds(facts.exits);
   return hasCalls(usage.traffic) ? callExposure(facts, SAMPLES[fault]) : messageExposure(facts);
 }

@@ -48,6 +48,7 @@ export function serviceWorksAgain(facts: CheckFacts): Result {
     return holds(faultWitnesses(facts), () => (fault === 'start' ? [] : message('resilience.said.works-again')));
   if (facts.usages.some(({ services }) => [...services].some((one) => timeline.staysDown(one))))
     return notApplicable('another service has exited, which its repair reports');
+  // A recording of an earlier release would otherwise lose its verdicts on `stop` and `start`, and fail its own baseline.
   if (lengthOf(after) < RESUME_MS)
     return isOpen ? awaitsRecovery() : notApplicable('an earlier release ended the check at the restart');
   if (isStarting(timeline, service, nowMs) && timeline.crashesOf(service, after.startMs).length === 0)
@@ -77,12 +78,12 @@ export const awaitsBatch = (facts: CheckFacts, after: TimeRange): boolean =>
 
 /** Null if none of the caller's background work has stopped. */
 export function workResumes(facts: CheckFacts, after: TimeRange): Result | null {
-  const { edge, nowMs, known, isOpen } = facts;
+  const { edge, nowMs, known } = facts;
   const [stall, waitedMs] = [stallIn(facts, after), lengthOf(after)];
   if (stall === null) return null;
   if (!isSupplied(facts, edge.from, nowMs)) return inconclusive(message('resilience.said.producers-idle'));
-  // Earlier releases ended a check sooner. A caller that has already failed to recover is not waited for as long again.
-  const clearMs = isOpen && !known.has('no-recovery') ? RESUME_MS : STALL_MS;
+  // A caller that has already failed to recover is not waited for as long again.
+  const clearMs = known.has('no-recovery') ? STALL_MS : RESUME_MS;
   if (waitedMs < (stall.isClear ? clearMs : PATIENT_MS) || isLoading(facts, edge.from, nowMs)) return awaitsRecovery();
   if (facts.isStarved && isSilentSinceStart(facts, edge.from, nowMs))
     return inconclusive(timed('resilience.said.slow-start', waitedMs), { isContrary: true });

@@ -262,16 +262,6 @@ test.each<Row>([
     stopped([request(100), reset(1_000), request(1_005, 1_400), query(1_005, 1_400)]),
     'holds: 1 witnesses; said.finishes(1)',
   ],
-  [
-    'is a worker whose writes are audited',
-    stopped([], 3_000, { normal: POLLS, isAudited: true }),
-    'not-applicable: the audit judges the work in progress',
-  ],
-  [
-    'finishes requests whose writes are audited',
-    stopped(FINISHED, 3_000, { isAudited: true }),
-    'holds: 1 witnesses; said.finishes(1)',
-  ],
 ])('drops-requests: a service that %s', (_, check, summary) => {
   expect(summaryOf(dropsRequests, check)).toBe(summary);
 });

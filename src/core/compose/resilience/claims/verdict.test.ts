@@ -298,10 +298,9 @@ function attempts(fault: FaultName, ...specs: string[]): Attempt[] {
       state === 'weak' ? (words as WeaknessKind[]).map((kind) => ({ kind, said: { ...said, values: { atMs } } })) : [];
     const doubt =
       state === 'unclear' ? inconclusive(said, words.includes('contrary') ? { isContrary: true } : {}) : null;
-    const counted = words.includes('counted') && { counted: { destinations: [], cleared: [] } };
     return {
       ...base,
-      cell: { ...base.cell, fault, state, weaknesses, atMs, ...counted },
+      cell: { ...base.cell, fault, state, weaknesses, atMs },
       doubt,
       isFollowUp: words.includes('follow-up'),
     };
@@ -318,9 +317,6 @@ test.each<[string, Attempt[], number | undefined, CellState[] | undefined]>([
   ['a weak spot after that', attempts('slow', 'unclear contrary', 'weak a'), 1, ['unclear']],
   ['an inconclusive second restart', attempts('restarted', 'fine', 'unclear follow-up'), 0, undefined],
   ['a second restart that passes', attempts('restarted', 'unclear', 'fine follow-up'), 0, undefined],
-  ['a later kill that met a job', attempts('kill', 'unclear', 'fine follow-up counted'), 1, ['unclear']],
-  ['one that was not counted', attempts('kill', 'unclear', 'fine follow-up'), 0, undefined],
-  ['one after something looked wrong', attempts('kill', 'unclear contrary', 'fine follow-up counted'), 0, undefined],
   ['an inconclusive start without names', attempts('start', 'fine', 'unclear follow-up'), 1, ['fine']],
   ['such a start that passes', attempts('start', 'unclear', 'fine', 'fine follow-up'), 1, ['unclear']],
 ])('of the attempts at a check: %s', (_, all, chosen, others) => {

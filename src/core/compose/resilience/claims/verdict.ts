@@ -8,7 +8,7 @@ import { nameOf } from '../facts/calls.ts';
 import type { CheckFacts } from '../facts/check-facts.ts';
 import { withCachedReads } from '../facts/variation.ts';
 import { message, type ResilienceMessage } from '../message.ts';
-import { spotOf, type Cell, type Conditions, type Exposure, type Weakness } from './cell.ts';
+import type { Cell, Conditions, Exposure, Weakness } from './cell.ts';
 import type { EvidenceStep } from '../facts/evidence-step.ts';
 import { inconclusive, type Claim, type Inconclusive, type Result, type Violated } from './claim.ts';
 import type { WeaknessKind } from '../weakness-kind.ts';
@@ -27,23 +27,19 @@ export type Attempt = {
   tentative?: { kind: WeaknessKind; ifUnconfirmed: ResilienceMessage }[];
 };
 
-/** What one source says about a check: its traffic, the counts of its writes, or what happened after it. */
-export type Evidence = Partial<
-  Pick<Cell, 'weaknesses' | 'said' | 'held' | 'ruledOut' | 'counted'> & Pick<Attempt, 'doubt'>
->;
+/** What one source says about a check: its traffic, or what happened after it. */
+export type Evidence = Partial<Pick<Cell, 'weaknesses'> & Pick<Attempt, 'doubt'>>;
 
 /** The rule of every verdict. Evidence only adds up: a weak spot outweighs any doubt, and a doubt any pass. */
 export function addEvidence(attempt: Attempt, evidence: Evidence): Attempt {
   const { cell: before } = attempt;
-  const { weaknesses: found = [], said = [], held = [], ruledOut, counted } = evidence;
+  const { weaknesses: found = [] } = evidence;
   const weaknesses = [...found, ...before.weaknesses.filter(({ kind }) => !found.some((one) => one.kind === kind))];
   const cell: Cell = {
     ...before,
-    said: before.state === 'unclear' ? [] : [...before.said, ...said],
+    said: before.state === 'unclear' ? [] : before.said,
     weaknesses,
-    held: [...(before.held ?? []), ...held].filter((kind) => !weaknesses.some((one) => one.kind === kind)),
-    ruledOut: { ...before.ruledOut, ...ruledOut },
-    ...(counted && { counted }),
+    held: (before.held ?? []).filter((kind) => !weaknesses.some((one) => one.kind === kind)),
   };
   if (weaknesses.length > 0)
     return { ...attempt, cell: { ...cell, state: 'weak' }, ...(found.length > 0 && { doubt: null }) };
@@ -241,21 +237,15 @@ export function combine(attempts: readonly Attempt[]): Cell | null {
       ({ doubt, isFollowUp, cell }) => doubt?.isContrary || (doubt && isFollowUp && cell.fault === 'start'),
     ) ??
     sound.findLast(({ doubt }) => doubt === null) ??
-    // Each kill is the same test, at another moment.
-    attempts.find(({ doubt, cell }) => doubt === null && cell.fault === 'kill' && cell.counted !== undefined) ??
     sound.at(-1);
   if (chosen === undefined) return null;
   const found = weak.flatMap(({ cell }) => cell.weaknesses.filter(stands));
-  // What the packets showed in one attempt, the counts may have shown in another.
-  const bySpot = Map.groupBy(
-    found.filter(({ kind, proof }) => proof || !found.some((one) => one.kind === kind && one.proof)),
-    spotOf,
-  );
+  const byKind = Map.groupBy(found, ({ kind }) => kind);
   const others = own.filter((attempt) => attempt !== chosen).map(({ cell: { state, said } }) => ({ state, said }));
   return {
     ...chosen.cell,
     said: [...chosen.cell.said, ...withdrawn.map(({ ifUnconfirmed }) => ifUnconfirmed)],
-    weaknesses: [...bySpot.values()].flatMap((group) => group.slice(0, 1)),
+    weaknesses: [...byKind.values()].flatMap((group) => group.slice(0, 1)),
     ...(others.length > 0 && { otherAttempts: others }),
   };
 }

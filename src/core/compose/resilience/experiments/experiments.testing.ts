@@ -2,8 +2,9 @@
 import type { Row, RowChange } from '#protocol/store-changes.ts';
 import type { EventOf, RecordedEvent } from '../recording/events.ts';
 import type { ExperimentCall, ExperimentPlan, WriteFault } from '../recording/experiment-events.ts';
-import { Values, type Circumstances } from './encode.ts';
-import { Experiments, type Recorded } from './experiments.ts';
+import { Values, type Circumstances } from './model/encode.ts';
+import type { Recorded } from './noise/experiment-index.ts';
+import { Experiments } from './judge/experiments.ts';
 
 const tableOf = (name: string) => ({
   store: name.startsWith('redis.') ? 'redis' : 'db',

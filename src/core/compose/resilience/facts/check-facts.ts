@@ -49,8 +49,6 @@ export type CheckContext = {
   earlierWait: EarlierWait | undefined;
   /** The services that the operations of concurrent trials pass through. */
   company: ReadonlySet<string>;
-  /** The connections on which the audit would see a lost or a repeated write. */
-  audited: ReadonlySet<Usage>;
 };
 
 export class CheckFacts {
@@ -72,16 +70,13 @@ export class CheckFacts {
   /** From the end of the fault until now; null while the fault is in force. */
   readonly after: TimeRange | null;
   readonly nowMs: number;
-  /** Whether the audit, and not the packets, decides what became of the writes. */
-  readonly isAudited: boolean;
   readonly #derived = new Map<string, unknown>();
 
   constructor(context: CheckContext, usages: [Usage, ...Usage[]]) {
-    const { timeline, normal, trial, subject, nowMs, known, company, audited } = context;
+    const { timeline, normal, trial, subject, nowMs, known, company } = context;
     [this.earlierFaults, this.earlierWait] = [context.earlierFaults, context.earlierWait];
     [this.timeline, this.normal, this.trial, this.fault, this.edge] = [timeline, normal, trial, trial.fault, subject];
     [this.known, this.company, this.nowMs, this.usages, this.usage] = [known, company, nowMs, usages, usages[0]];
-    this.isAudited = (isService(subject) ? usages : usages.slice(0, 1)).some((usage) => audited.has(usage));
     const { healing, healed } = trial.phases;
     this.during = { startMs: this.#faultStartMs(), endMs: healing ?? nowMs };
     this.after = healed === undefined ? null : { startMs: healed, endMs: nowMs };

@@ -9,7 +9,7 @@ function parents(requests: Call[], calls: Call[], nowMs = 60_000): (string | nul
   expect(calls).toEqual(expect.arrayContaining([...links.keys()]));
   return calls.map((call) => {
     const link = links.get(call);
-    return link ? `${link.parent.startMs}${link.isTraced ? ' traced' : ''}${link.isDoubtful ? ' doubtful' : ''}` : null;
+    return link ? `${link.parent.startMs}${link.isTraced ? ' traced' : ''}` : null;
   });
 }
 
@@ -23,8 +23,8 @@ test('a trace id decides between overlapping requests', () => {
   expect(parents(requests, [query(5, 10, { trace: 2 }), query(6, 10, { trace: 1 })])).toEqual(['1 traced', '0 traced']);
 });
 
-test('without one, the link to either of two equal requests is doubtful', () => {
-  expect(parents([request(0, 100), request(0, 100)], [query(50)])).toEqual(['0 doubtful']);
+test('without one, a call is linked to either of two equal requests', () => {
+  expect(parents([request(0, 100), request(0, 100)], [query(50)])).toEqual(['0']);
 });
 
 test('a call in flight belongs to a request in flight', () => {

@@ -10,7 +10,7 @@ import { nameOf } from './calls.ts';
 export const LINKED_CALLS_MAX = 1_500;
 
 /** The request during which a call was made. It is only a candidate unless the call's role allows a parent. */
-export type Link = { parent: Call; isTraced: boolean; isDoubtful: boolean };
+export type Link = { parent: Call; isTraced: boolean };
 
 /** Both lists come from the service's own tap, so their times are on one clock. */
 export function linkService(inbound: readonly Call[], outbound: readonly Call[], nowMs: number): Map<Call, Link> {
@@ -45,8 +45,7 @@ export function linkService(inbound: readonly Call[], outbound: readonly Call[],
     if (child === undefined || call < inbound.length) continue;
     // The linker leaves a call that fits no request well without a parent. That does not make it background work.
     const request = calls[parent ?? -1] ?? (certainty === 'doubtful' ? enclosing(child) : undefined);
-    if (request !== undefined)
-      links.set(child, { parent: request, isTraced: certainty === 'read', isDoubtful: certainty === 'doubtful' });
+    if (request !== undefined) links.set(child, { parent: request, isTraced: certainty === 'read' });
   }
   return links;
 }

@@ -30,8 +30,7 @@ function role({ offsets, orphans = 0, busy = 1, gapMs = 1_000, requestMs = () =>
   const links = new Map<Call, Link>();
   for (const [index, ofRequest] of offsets.entries()) {
     const parent = request(index * 5_000, requestMs(index));
-    for (const ms of ofRequest)
-      links.set(query(parent.startMs + ms), { parent, isTraced: index < traced, isDoubtful: false });
+    for (const ms of ofRequest) links.set(query(parent.startMs + ms), { parent, isTraced: index < traced });
   }
   return roleOf([...links.keys(), ...every(1, 0, orphans, (atMs) => query(atMs))], links, { busy, gapMs });
 }

@@ -139,12 +139,11 @@ export type Check = {
   known?: WeaknessKind[];
   company?: string[];
   earlierFaults?: FaultName[];
-  isAudited?: boolean;
 };
 
 export function factsOf(check: Check): CheckFacts {
   const { fault = 'refused', normal = VISITS, traffic = [], faultMs = 5_000, afterMs, isFollowUp } = check;
-  const isOnService = fault === 'stop' || fault === 'start' || fault === 'kill';
+  const isOnService = fault === 'stop' || fault === 'start';
   const { subject = isOnService ? serviceSubject('api') : DB, injectedMs = 0, signalMs } = check;
   const endMs = afterMs === undefined ? undefined : faultMs;
   const phases = [
@@ -169,7 +168,6 @@ export function factsOf(check: Check): CheckFacts {
     known: new Set(check.known),
     earlierFaults: check.earlierFaults ?? [],
     company: new Set(check.company),
-    isAudited: check.isAudited ?? false,
   });
 }
 

@@ -27,8 +27,6 @@ export type Origin = {
 export type Parent = {
   /** The calls on this connection of each request that made some. */
   samples: Call[][];
-  /** Fraction of these requests that write on this connection. */
-  writeRatio: number;
 };
 
 export type Usage = ServiceEdge & {
@@ -170,16 +168,14 @@ function parentsOf(inbound: readonly Call[], calls: readonly Call[], trees: Call
   const parents = new Map<string, Parent>();
   for (const [name, requests] of Map.groupBy(inbound, nameOf)) {
     const samples = requests.flatMap((request) => (children.has(request) ? [children.get(request) ?? []] : []));
-    const writers = samples.filter((sample) => sample.some(({ write }) => write !== undefined)).length;
-    if (samples.length >= Math.max(minCount, MIN_SHARE * requests.length))
-      parents.set(name, { samples, writeRatio: writers / requests.length });
+    if (samples.length >= Math.max(minCount, MIN_SHARE * requests.length)) parents.set(name, { samples });
   }
   return parents;
 }
 
-/** The typical number of calls in a request that are selected. */
-export const typicalCount = (parent: Parent | undefined, isSelected: (call: Call) => boolean = () => true): number =>
-  median(parent?.samples.map((calls) => calls.filter(isSelected).length) ?? []) ?? 0;
+/** The typical number of calls in a request. */
+export const typicalCount = (parent: Parent | undefined): number =>
+  median(parent?.samples.map((calls) => calls.length) ?? []) ?? 0;
 
 /** The largest number of calls that one request had in flight at once. */
 export const widthOf = (parent: Parent | undefined): number =>

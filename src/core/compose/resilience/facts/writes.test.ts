@@ -1,8 +1,7 @@
 import { expect, test } from 'vitest';
 import { OUTSIDE } from '../../../shared/services/traffic.ts';
-import type { Call } from '../recording/events.ts';
 import { DB, GAVE_UP, query, RESET, timelineOf } from './traffic.testing.ts';
-import { commitsOf, isWriteRequest, mayWrite, servedCalls } from './writes.ts';
+import { isWriteRequest, mayWrite, servedCalls } from './writes.ts';
 
 test('any call may write, unless it plainly does not', () => {
   const reads = ['SELECT items', 'GET', 'HGETALL', 'PING', 'BLPOP', 'MULTI'];
@@ -26,37 +25,6 @@ test('a request asks for a change by its method', () => {
     false,
     false,
   ]);
-});
-
-/** For each write among the commands, the start of its COMMIT. A command's start is its index. */
-function commits(commands: string[], fields: (index: number) => Partial<Call> = () => ({})): (number | null)[] {
-  const calls = commands.map((command, index) =>
-    query(index, 0.5, {
-      command,
-      callerPort: 1,
-      ...(/INSERT|PUBLISH /.test(`${command} `) && { write: 'once' }),
-      ...fields(index),
-    }),
-  );
-  return [...commitsOf(calls).values()].map((commit) => commit?.startMs ?? null);
-}
-
-test('a write takes effect with the COMMIT that ends its transaction', () => {
-  expect(commits(['INSERT', 'BEGIN', 'INSERT', 'SELECT', 'COMMIT', 'INSERT', 'ROLLBACK', 'COMMIT'])).toEqual([
-    null,
-    4,
-    null,
-  ]);
-  expect(commits(['INSERT', 'COMMIT', 'INSERT'])).toEqual([1, null]);
-  expect(commits(['INSERT', 'SELECT END', 'ENDORSE', 'EXEC'])).toEqual([3]);
-  expect(commits(['INSERT', 'COMMIT PREPARED', 'INSERT', 'ROLLBACK END'])).toEqual([null, null]);
-  expect(commits(['INSERT', 'COMMIT', 'COMMIT'], (index) => ({ callerPort: index % 2 }))).toEqual([2]);
-});
-
-test('idempotent writes and publishes may be repeated', () => {
-  expect(commits(['INSERT'], () => ({ write: 'idempotent' }))).toEqual([]);
-  expect(commits(['PUBLISH', 'SPUBLISH'])).toEqual([]);
-  expect(commits(['INSERT'], () => ({ protocol: 'amqp' }))).toEqual([]);
 });
 
 test('a third party has no tap, so a reset by it counts as a cut of a served call', () => {

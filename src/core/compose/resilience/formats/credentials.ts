@@ -3,8 +3,8 @@ import { fromByteString, splitCommand, toByteString } from '../../workload/shell
 
 export const GAP = '…';
 
-/** Notes what was taken out, and returns `GAP`. */
-type Hide = (what: string) => string;
+/** Notes what was taken out, and returns what stands in its place. `isGuess`: the value only looks generated. */
+export type Hide = (what: string, value: string, isGuess?: boolean) => string;
 
 const SECRET_NAME =
   /pass(?!enger)|pwd|secret|token|auth(?!ors?(?![a-z]))|session|credential|signature|[cx]srf|nonce|jwt|(?:api|access|private).?key|(?<![a-z])(?:key|sig|sid|pin|otp|pw|cv[cv])(?![a-z])/i;
@@ -15,43 +15,48 @@ const FIELDS = [/("([^"]{1,80})"\s*:\s*")((?:[^"\\]|\\.)*)/g, /((?:^|[?&])([\w.[
 /** What looks generated may be a key, wherever it stands. */
 const isGenerated = (word: string): boolean => word.length >= 16 && (word.match(/\d+|[a-z][A-Z]/g) ?? []).length >= 4;
 
+export const isHarmlessHeader = (name: string): boolean => HARMLESS_HEADER.test(name);
+
 export function withoutHeaderSecret(line: string, hide: Hide): string {
   const [, name, value = ''] = /^\s*([\w-]+)\s*:(.*)$/s.exec(line) ?? [];
-  if (name === undefined) return hide('a header');
-  return HARMLESS_HEADER.test(name) || value.trim() === '{value}' ? line : `${name}: ${hide(`the ${name} header`)}`;
+  if (name === undefined) return hide('a header', line);
+  return isHarmlessHeader(name) || value.trim() === '{value}' ? line : `${name}: ${hide(`the ${name} header`, value)}`;
 }
 
 function withoutSecretFields(text: string, hide: Hide): string {
   const masked = FIELDS.reduce(
     (rest, pattern) =>
       rest.replaceAll(pattern, (whole, start: string, name: string, value: string) =>
-        SECRET_NAME.test(name) && value !== '{value}' ? start + hide(`the value of ${name}`) : whole,
+        SECRET_NAME.test(name) && value !== '{value}' ? start + hide(`the value of ${name}`, value) : whole,
       ),
     text,
   );
   return masked.replaceAll(/[\w+=-]+/g, (word) =>
-    word.replace(/[^=]+=*$/, (value) => (isGenerated(value) ? hide('a key or id') : value)),
+    word.replace(/[^=]+=*$/, (value) => (isGenerated(value) ? hide('a key or id', value, true) : value)),
   );
 }
 
-function withoutBodySecrets(body: string, hide: Hide): string {
+export function withoutBodySecrets(body: string, hide: Hide): string {
   if (body.startsWith('@')) return body;
   // A secret's name may also stand in XML, GraphQL, a multipart form or nested JSON, where its value is not found.
   const rest = withoutSecretFields(body, () => GAP).replaceAll(/[\w.[\]%-]{1,80}(?:"\s*:\s*"|=)(?:…|\{value\})/g, '');
-  return SECRET_NAME.test(rest) ? hide('the body') : withoutSecretFields(body, hide);
+  return SECRET_NAME.test(rest) ? hide('the body', body) : withoutSecretFields(body, hide);
 }
 
-const withoutAddressSecrets = (address: string, hide: Hide): string =>
+export const withoutAddressSecrets = (address: string, hide: Hide): string =>
   withoutSecretFields(
-    address.replace(/^(\w+:\/\/)?[^/?]*@/, (_, scheme = '') => `${scheme}${hide('user:password')}@`),
+    address.replace(/^(\w+:\/\/)?[^/?]*@/, (login, scheme = '') => `${scheme}${hide('user:password', login)}@`),
     hide,
   );
 
 /** The options of curl whose values can hold credentials. A short one may follow flags, and precede its value directly. */
 const OPTIONS: [RegExp, (value: string, hide: Hide) => string][] = [
-  [/^(?:-[sSvikLgfNGI]*u|--user(?:=|$))/, (_, hide) => hide('user:password')],
-  [/^(?:-[sSvikLgfNGI]*b|--cookie(?:=|$))/, (value, hide) => (value.includes('=') ? hide('the cookies') : value)],
-  [/^--oauth2-bearer=?/, (_, hide) => hide('the token')],
+  [/^(?:-[sSvikLgfNGI]*u|--user(?:=|$))/, (value, hide) => hide('user:password', value)],
+  [
+    /^(?:-[sSvikLgfNGI]*b|--cookie(?:=|$))/,
+    (value, hide) => (value.includes('=') ? hide('the cookies', value) : value),
+  ],
+  [/^--oauth2-bearer=?/, (value, hide) => hide('the token', value)],
   [/^(?:-[sSvikLgfNGI]*H|--header=?)/, withoutHeaderSecret],
   [/^(?:-[sSvikLgfNGI]*[dF]|--(?:data[a-z-]*|json|form[a-z-]*)=?)/, withoutBodySecrets],
 ];
@@ -69,7 +74,7 @@ function wordsOf(text: string): string[] | null {
 /** A request without credentials is returned as it was typed. */
 export function withoutCredentials(request: string, hide: Hide): string {
   const words = wordsOf(request);
-  if (words === null || words.some((word) => /[^\P{Cc}\n\t]|\uFFFD/u.test(word))) return hide('the request');
+  if (words === null || words.some((word) => /[^\P{Cc}\n\t]|\uFFFD/u.test(word))) return hide('the request', request);
   const shown = words.map((word, index) => {
     for (const [pattern, mask] of OPTIONS) {
       const [previous, attached] = [words[index - 1] ?? '', pattern.exec(word)?.[0]];

@@ -1,8 +1,8 @@
 /** The labelled rows of a finding in English, which the terminal, Markdown and HTML share. Pure. */
 import { inEnglish } from '../../../shared/texts.ts';
 import { isService } from '../edge.ts';
-import { differenceRows } from '../experiments/difference-rows.ts';
-import { withoutNumber } from '../experiments/write-row.ts';
+import { differenceRows } from '../experiments/report/difference-rows.ts';
+import { withoutNumber } from '../experiments/model/write-row.ts';
 import type { LogLine, LogTexts } from '../logs/circumstances.ts';
 import { culpritOf } from '../result/causes.ts';
 import { checksToRepeat } from '../result/comparison.ts';
@@ -20,26 +20,27 @@ export type RowOptions = {
   /** Paths in this folder, whose name ends with a separator, are shown relative to it. */
   folder?: string;
 };
-type Row = { label: 'Seen' | 'Rows' | 'When' | 'Log' | 'Fix'; texts: string[] };
+type Row = { label: 'Harm' | 'Seen' | 'Rows' | 'When' | 'Order' | 'Log' | 'Fix'; texts: string[] };
 
 const NAMES_MAX = 2;
 const ROWS_MAX = 3;
 
 export function findingRows(finding: Finding, options: RowOptions): Row[] {
-  const { seen, when, logNotes, fix, settings, moreSettings } = finding;
+  const { seen, when, logNotes, fix, settings, moreSettings, writes } = finding;
   const { isVerbose = false, isBrief = false } = options;
   const advice = [...settings, ...(isVerbose ? moreSettings : [])].map((one) => settingText(one, options));
   const notes = logNotes.filter(({ text }) => !isBrief || text !== 'resilience.log.nothing');
   const rows: Row[] = [
+    { label: 'Harm', texts: [...new Set(writes?.harm.map((one) => `${englishText(one)}.`))] },
     { label: 'Seen', texts: seen.map((one) => `${englishText(one)}.`) },
     { label: 'Rows', texts: rowTexts(finding, options) },
     { label: 'When', texts: [`${isBrief ? briefWhen(finding) : joinMessages(when)}.`] },
+    { label: 'Order', texts: isBrief ? [] : (writes?.order.map(englishText) ?? []) },
     { label: 'Log', texts: [...logTexts(finding, options), ...notes.map((note) => `${englishText(note)}.`)] },
     { label: 'Fix', texts: [[...fix.map(englishText), ...(isBrief ? [] : ignoreOffer(finding))].join(' '), ...advice] },
   ];
   // A sandbox's second description names the other writes that have this cause.
-  const isWhole = (label: Row['label']): boolean =>
-    !isBrief || label === 'Fix' || (label === 'Seen' && !!finding.writes);
+  const isWhole = (label: Row['label']): boolean => !isBrief || label === 'Fix' || (label === 'Seen' && !!writes);
   return rows
     .filter(({ texts }) => texts.length > 0)
     .map(({ label, texts }) => ({ label, texts: isWhole(label) ? texts : texts.slice(0, 1) }));
@@ -115,10 +116,11 @@ export function checkOptions(report: ResilienceReport, findings: readonly Findin
   // A path comes from the application, and must not reach a shell with special characters.
   const optionFor = (request: string): string => `--write "${withoutNumber(request).replaceAll(/["$`\\!%]/g, '*')}"`;
   if (writes) return `${[...new Set(writes.requests.map(optionFor))].join(' ')} --faults ${writes.faults.join(',')}`;
-  const { edges, faults } = checksToRepeat(
-    report,
-    findings.flatMap(({ weaknesses }) => weaknesses),
-  );
+  const weaknesses = findings.flatMap((finding) => finding.weaknesses);
+  // An earlier release found these under traffic. Only experiments can show them now.
+  const counted = new Set(weaknesses.flatMap(({ proof, race }) => (proof ?? race)?.request ?? []));
+  if (counted.size > 0) return [...counted].map(optionFor).join(' ');
+  const { edges, faults } = checksToRepeat(report, weaknesses);
   const only = new Set(edges.map((edge) => `--only ${isService(edge) ? edge.from : `"${edge.from} -> ${edge.to}"`}`));
   return `${[...only].join(' ')} --faults ${faults.join(',')}`;
 }

@@ -4,23 +4,19 @@
  */
 import { escapeText, htmlPage, paragraph, section, table } from '../../../shared/html-page.ts';
 import { sequenceSvg } from '../../../shared/sequence/export-svg.ts';
-import { firstWrongWrite, totalsTable } from '../../diagrams/proof-layout.ts';
-import { proofSvg } from '../../diagrams/proof-svg.ts';
 import { sequenceInEnglish } from '../../../shared/sequence/texts.ts';
 import { weaknessSequence } from '../../diagrams/weakness-sequence.ts';
-import { differenceRows } from '../experiments/difference-rows.ts';
-import { formatRoundedMs } from '../message.ts';
-import type { RaceProof } from '../races/proof.ts';
-import { raceSteps } from '../races/proof-lines.ts';
+import { differenceRows } from '../experiments/report/difference-rows.ts';
+import { storedTables } from '../legacy/stored-tables.ts';
 import type { FaultName } from '../recording/events.ts';
 import { describeCell, type Cell, type CellState } from '../claims/cell.ts';
-import { edgeLabel, headlineOf, notesOf, unseenLines, untestedLines } from '../result/coverage.ts';
+import { edgeLabel, headlineOf, notesOf, unseenLines, untestedFindingsOf, untestedLines } from '../result/coverage.ts';
 import { outcomeOf } from '../baseline/outcome.ts';
 import { checkOptions, findingRows } from './finding-rows.ts';
 import type { Finding } from '../result/finding.ts';
 import { findingsOf } from '../result/findings.ts';
 import { retestLines } from './report-text.ts';
-import { WRITE_LEGEND, writeCheckLines, writeTable } from './write-table.ts';
+import { WRITE_LEGEND, signLines, writeTable } from './write-table.ts';
 import { connectionFaultsOf, faultsOf, type ReportedWeakness, type ResilienceReport } from '../result/report.ts';
 import { englishText, joinMessages } from '../texts/texts.ts';
 
@@ -41,7 +37,12 @@ dl{display:grid;grid-template-columns:48px minmax(0,1fr);gap:6px 16px}dt{color:v
 export function reportHtml(report: ResilienceReport, command: string, comparison: readonly string[] = []): string {
   const { project, startedAtMs, rows, services = [], requests = [] } = report;
   const findings = findingsOf(report);
-  const tone = findings.length > 0 ? 'fail' : outcomeOf(report, null) === 'done' ? 'pass' : 'inconclusive';
+  const tone =
+    findings.length + untestedFindingsOf(report).length > 0
+      ? 'fail'
+      : outcomeOf(report, null) === 'done'
+        ? 'pass'
+        : 'inconclusive';
   const title = `Resilience of ${project}`;
   const remarks = [...unseenLines(report), ...untestedLines(report), ...notesOf(report).map(englishText)].map((line) =>
     paragraph(`${line}.`),
@@ -54,14 +55,14 @@ export function reportHtml(report: ResilienceReport, command: string, comparison
     STYLE,
     `<h1>${escapeText(title)}</h1>`,
     `<p class="none">${TIME.format(startedAtMs)} UTC</p>`,
-    `<p class="verdict ${tone}">${escapeText(headlineOf(report))}</p>`,
+    `<p class="verdict ${tone}">${escapeText(`${report.end === 'stopped' ? 'Stopped early. ' : ''}${headlineOf(report)}`)}</p>`,
     ...[...new Set([...retestLines(report), ...comparison])].map(paragraph),
     ...findings.map((group, index) => findingHtml(report, group, index + 1, command)),
     head === undefined
       ? ''
       : section(
           'Writes',
-          [table(head, writes, false), ...[WRITE_LEGEND, ...writeCheckLines(report)].map(paragraph)].join(''),
+          [table(head, writes, false), ...[WRITE_LEGEND, ...signLines(report)].map(paragraph)].join(''),
         ),
     section(
       'Checks',
@@ -74,7 +75,7 @@ export function reportHtml(report: ResilienceReport, command: string, comparison
 }
 
 function findingHtml(report: ResilienceReport, finding: Finding, number: number, command: string): string {
-  const { title, weaknesses, isToReview, writes } = finding;
+  const { title, weaknesses, isToReview, isKnown, writes } = finding;
   const rows = findingRows(finding, { isVerbose: true }).map(({ label, texts }) => {
     const content = label === 'Rows' && writes ? differencesHtml(writes) : texts.map(paragraph).join('');
     return `<dt>${label}</dt><dd>${content}</dd>`;
@@ -87,7 +88,7 @@ function findingHtml(report: ResilienceReport, finding: Finding, number: number,
   });
   const check = `<p>Check: <code>${escapeText(`${command} ${checkOptions(report, [finding])}`)}</code></p>`;
   return section(
-    `${number}. ${englishText(title)}${isToReview ? ' (to review)' : ''}`,
+    `${number}. ${englishText(title)}${isKnown ? ', still there' : ''}${isToReview ? ' (to review)' : ''}`,
     [`<dl>${rows.join('')}</dl>`, ...evidence, check].join(''),
   );
 }
@@ -101,23 +102,13 @@ function differencesHtml({ differences, runMs }: NonNullable<Finding['writes']>)
   return table(['Table', 'Expected', 'Seen'], rows, false);
 }
 
-function raceHtml({ request, sides }: RaceProof): string {
-  const rows = raceSteps(sides).map(({ side, atMs, name, action }) => [
-    formatRoundedMs(atMs),
-    ...sides.map((_, column) => (column === side ? `${action} ${name}` : '')),
-  ]);
-  return table(['At', ...sides.map(({ mark }) => `${request} ${mark ?? ''}`)], rows, false);
-}
-
 function evidenceHtml(weakness: ReportedWeakness): string {
-  const { proof, race } = weakness;
-  if (race) return raceHtml(race);
   const sequence = weaknessSequence(weakness, sequenceInEnglish, englishText);
-  const totals = proof && totalsTable(proof, sequenceInEnglish);
   return [
-    proof && firstWrongWrite(proof) ? proofSvg(proof, sequenceInEnglish) : '',
+    ...storedTables(weakness, sequenceInEnglish).map(
+      ({ title, head, rows }) => paragraph(title) + table(head, rows, false),
+    ),
     sequence === null ? '' : sequenceSvg(sequence),
-    totals?.rows.length ? table(totals.head, totals.rows) : '',
   ].join('');
 }
 

@@ -1,9 +1,9 @@
 /** The `--json` form of a report, with its messages rendered in English. Pure. */
 import { settingsFor } from '../advice/settings.ts';
 import { isService, serviceSubject, type ServiceEdge } from '../edge.ts';
-import { differenceRows } from '../experiments/difference-rows.ts';
-import type { WriteRow } from '../experiments/write-row.ts';
-import type { Finding } from '../result/finding.ts';
+import { differenceRows } from '../experiments/report/difference-rows.ts';
+import type { WriteRow } from '../experiments/model/write-row.ts';
+import { idOf, type Finding } from '../result/finding.ts';
 import { writeCellText } from './write-table.ts';
 import { message } from '../message.ts';
 import { describeCell, type Cell } from '../claims/cell.ts';
@@ -75,17 +75,24 @@ export function reportJson(report: ResilienceReport) {
       cells: row.cells.map((cell) => cellJson(report, serviceSubject(row.service), cell)),
     })),
     ...(sandbox && {
-      sandbox: { faults: sandbox.faults, experiments: sandbox.experiments },
+      sandbox: { faults: sandbox.faults, experiments: sandbox.experiments, shard: sandbox.shard },
       writes: writes?.map(writeJson),
     }),
     notes: notes.map(englishText),
     fixed: fixesOf(report).map(fixLine),
     unconfirmed: unconfirmedIn(report).map(unconfirmedLine),
-    findings: findings.map(({ kind, isToReview, weaknesses, writes: of, when, log, fix }) => ({
+    findings: findings.map(({ key, kind, isToReview, isKnown, weaknesses, writes: of, when, log, fix }) => ({
+      id: idOf({ key }),
       kind,
       isToReview,
+      isKnown,
       weaknesses: of ? [{ edge: of.edge, kind }] : weaknesses.map((one) => ({ edge: one.edge, kind: one.kind })),
-      ...(of && { writes: of.requests, rows: rowsJson(of) }),
+      ...(of && {
+        writes: of.requests,
+        rows: rowsJson(of),
+        harm: of.harm.map(englishText),
+        order: of.order.map(englishText),
+      }),
       when: joinMessages(when),
       log: log.flatMap(({ service, source, code }) => (source || code ? { service, source, code } : [])),
       errorCodes: [...new Set(weaknesses.flatMap(({ circumstances }) => circumstances?.codes ?? []))],

@@ -1,15 +1,16 @@
 /**
  * Renders a run as JUnit XML: one test case for each check, and one for the run. It has a failure or an error exactly if
- * the exit code is not 0, so a known weak spot is only a case's output. Pure.
+ * the exit code is not 0, so a weak spot that the baseline accepts is only a case's output. Pure.
  */
 import { escapeText } from '../../../shared/html-page.ts';
 import { describeCell, isInconclusive } from '../claims/cell.ts';
 import { edgeLabel, headlineOf } from '../result/coverage.ts';
 import { isAbout, type Gate } from '../baseline/gate.ts';
 import type { BaselineDifference } from '../baseline/baseline.ts';
-import { hasVerdict } from '../baseline/write-entries.ts';
+import { hasVerdict } from '../experiments/model/write-row.ts';
 import { writeCellText } from './write-table.ts';
-import { checksOf } from '../result/report.ts';
+import { certainFindingsOf, writesWithoutVerdict } from '../result/open-results.ts';
+import { checksOf, weakSpotKey } from '../result/report.ts';
 import { englishText, joinMessages } from '../texts/texts.ts';
 
 type Case = { subject: string; name: string; result: 'passed' | 'failure' | 'error' | 'skipped'; text: string };
@@ -22,26 +23,32 @@ const escaped = (text: string): string => escapeText(text.replaceAll(/[\p{Cc}\p{
 
 function casesOf({ report, outcome, comparison, remarks }: Gate): Case[] {
   const { worse = [], notCompared = [] } = comparison ?? {};
+  const unaccepted = comparison === null && outcome === 'failed' ? certainFindingsOf(report) : [];
+  const unknown = comparison?.untested ?? (outcome === 'done' ? [] : writesWithoutVerdict(report));
   const checks = checksOf(report).flatMap(({ edge, cell }): Case | [] => {
     if (notCompared.some((one) => isAbout(one, edge, cell.fault))) return [];
     const regressions = worse.flatMap((one) => (isAbout(one, edge, cell.fault) ? one.said : []));
     const seen = cell.weaknesses.length > 0 ? cell.weaknesses.map(({ said }) => said) : describeCell(cell);
+    const keys = cell.weaknesses.map(({ kind }) => weakSpotKey({ edge, kind }));
+    const isUnaccepted = unaccepted.some(({ weaknesses }) => weaknesses.some((one) => keys.includes(weakSpotKey(one))));
     return {
       subject: edgeLabel(report, edge),
       name: cell.fault,
-      result: regressions.length > 0 ? 'failure' : isInconclusive(cell) ? 'skipped' : 'passed',
+      result: regressions.length > 0 || isUnaccepted ? 'failure' : isInconclusive(cell) ? 'skipped' : 'passed',
       text: joinMessages([...regressions, ...seen]),
     };
   });
-  const writes = (report.writes ?? []).flatMap(({ request: subject, cells, reason }): Case[] => [
-    ...(reason ? [{ subject, name: 'write', result: 'skipped' as const, text: englishText(reason) }] : []),
-    ...cells.flatMap((cell): Case | [] => {
+  const writes = (report.writes ?? []).flatMap(({ request: subject, cells, reason }): Case[] => {
+    const unjudged = unknown.includes(subject) ? 'error' : 'skipped';
+    const cases = cells.flatMap((cell): Case | [] => {
       const isAboutCell = ({ edge, fault }: BaselineDifference): boolean => edge === subject && fault === cell.fault;
       if (notCompared.some(isAboutCell)) return [];
-      const result = worse.some(isAboutCell) ? 'failure' : hasVerdict(cell) ? 'passed' : 'skipped';
+      const hasFailed = worse.some(isAboutCell) || (unaccepted.length > 0 && cell.state === 'weak');
+      const result = hasFailed ? 'failure' : hasVerdict(cell) ? 'passed' : cell.state === 'none' ? 'skipped' : unjudged;
       return { subject, name: cell.fault, result, text: writeCellText(cell) };
-    }),
-  ]);
+    });
+    return reason ? [{ subject, name: 'write', result: unjudged, text: englishText(reason) }, ...cases] : cases;
+  });
   const missing = notCompared.map(({ edge, fault, said }): Case => ({
     subject: edge,
     name: fault,

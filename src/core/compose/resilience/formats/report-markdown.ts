@@ -57,7 +57,9 @@ export function reportMarkdown(gate: Gate, command: string): string {
   const advised = (finding: Finding): string => {
     const rows = findingRows(finding, { isVerbose: true }).filter(({ label }) => label !== 'Seen');
     const check = code(`${command} ${checkOptions(report, [finding])}`);
-    const details = rows.map(({ label, texts }) => `  - ${label}: ${plain(texts.join(label === 'Log' ? '; ' : ' '))}`);
+    const details = rows.map(
+      ({ label, texts }) => `  - ${label}: ${plain(texts.join(['Log', 'Order'].includes(label) ? '; ' : ' '))}`,
+    );
     return [seen(finding), ...details, `  - Check: ${check}`].join('\n');
   };
   const fixed = (comparison?.fixed ?? []).map(({ edge, fault, now, was }) =>
@@ -80,7 +82,14 @@ export function reportMarkdown(gate: Gate, command: string): string {
     ...section('Known weak spots', [...knownWrites, ...trafficFindingsOf(report, known)].map(seen)),
     ...section('Writes', tableLines(writeTable(report))),
     ...section('Not compared', (comparison?.notCompared ?? []).map(differenceItem)),
-    ...section('Inconclusive', [...writeCheckLines(report).map((line) => item(`${line}.`)), ...inconclusive]),
+    ...section(
+      'To review',
+      writeCheckLines(report, 'review').map((line) => item(`${line}.`)),
+    ),
+    ...section('Inconclusive', [
+      ...writeCheckLines(report, 'unclear').map((line) => item(`${line}.`)),
+      ...inconclusive,
+    ]),
     ...section(
       'Notes',
       notes.map((note) => item(`${note}.`)),

@@ -1,19 +1,20 @@
 /** Renders a report for a terminal: the findings first, then what the requests depend on, and what was not tested. Pure. */
+import { sequenceInEnglish } from '../../../shared/sequence/texts.ts';
 import { edgeText } from '../edge.ts';
 import { isEvaluated, isFailing } from '../facts/operations.ts';
 import { requestLines } from '../facts/preflight.ts';
 import { describeCell, isInconclusive, type Cell, type CellState } from '../claims/cell.ts';
 import { fixesOf, unconfirmedIn } from '../result/comparison.ts';
 import type { Fix, Unconfirmed } from '../result/fix.ts';
-import { edgeLabel, headlineOf, notesOf, unseenLines, untestedLines } from '../result/coverage.ts';
-import { raceLines } from '../races/proof-lines.ts';
+import { edgeLabel, headlineOf, notesOf, unseenLines, untestedFindingsOf, untestedLines } from '../result/coverage.ts';
+import { raceTable } from '../legacy/stored-tables.ts';
 import type { Finding } from '../result/finding.ts';
 import { findingsOf } from '../result/findings.ts';
 import { checksOf, resultsWithout, type ResilienceReport } from '../result/report.ts';
 import { englishText, joinMessages } from '../texts/texts.ts';
 import { GAP } from './credentials.ts';
 import { checkOptions, findingRows, ignoreOffer, logTexts, type RowOptions } from './finding-rows.ts';
-import { WRITE_LEGEND, writeCheckLines, writeTable } from './write-table.ts';
+import { WRITE_LEGEND, signLines, writeTable } from './write-table.ts';
 
 /** Requests may be slower, or fail cleanly, while a dependency is down. That is no weak spot. */
 export const SIGNS: Record<CellState, string> = { fine: '✓', slower: '✓', broken: '✓', weak: '!', unclear: '?' };
@@ -58,16 +59,19 @@ export function reportText(report: ResilienceReport, options: TextOptions): stri
   return joinSections(sections);
 }
 
-function writeLines(report: ResilienceReport, { width, isVerbose }: TextOptions): string[] {
-  const table = writeTable(report);
+function aligned(table: readonly string[][]): string[] {
   const widths = table[0]?.map((_, column) => Math.max(...table.map((row) => row[column]?.length ?? 0))) ?? [];
-  const rows = table.map((row) =>
+  return table.map((row) =>
     row
       .map((text, column) => text.padEnd(widths[column] ?? 0))
       .join('  ')
       .trimEnd(),
   );
-  const checks = writeCheckLines(report, isVerbose).map((line) => wrap('', `${line}.`, width, 2));
+}
+
+function writeLines(report: ResilienceReport, { width, isVerbose }: TextOptions): string[] {
+  const rows = aligned(writeTable(report));
+  const checks = signLines(report, isVerbose).map((line) => wrap('', `${line}.`, width, 2));
   return rows.length === 0 ? [] : [...rows, WRITE_LEGEND, ...(checks.length === 0 ? [] : ['', ...checks])];
 }
 
@@ -84,6 +88,9 @@ export const unconfirmedLine = ({ edge, fault, was, reason }: Unconfirmed): stri
 export const retestLines = (report: ResilienceReport): string[] => [
   ...fixesOf(report).map(fixLine),
   ...unconfirmedIn(report).map(unconfirmedLine),
+  ...untestedFindingsOf(report)
+    .filter(({ writes }) => !unconfirmedIn(report).some(({ edge }) => writes?.requests.includes(edge.from)))
+    .map(({ title, seen }) => `Not tested again: ${englishText(title)}: ${joinMessages(seen.slice(0, 1))}.`),
 ];
 
 const cellText = (cell: Cell): string => joinMessages(describeCell(cell));
@@ -116,7 +123,7 @@ function findingSections(report: ResilienceReport, findings: readonly Finding[],
   // The command is not wrapped, so that it can be pasted.
   const check = (...some: Finding[]): string => `   Check: ${command} ${checkOptions(report, some)}`;
   const full = (finding: Finding): string[] => [
-    `${findings.indexOf(finding) + 1}. ${englishText(finding.title)} (docs/weak-spots.md#${finding.kind})`,
+    `${findings.indexOf(finding) + 1}. ${englishText(finding.title)}${finding.isKnown ? ', still there' : ''} (docs/weak-spots.md#${finding.kind})`,
     ...rowLines(finding, options),
     check(finding),
   ];
@@ -138,14 +145,15 @@ function findingSections(report: ResilienceReport, findings: readonly Finding[],
 }
 
 function rowLines(finding: Finding, options: TextOptions): string[] {
-  const race = finding.weaknesses[0]?.race;
+  const proof = finding.weaknesses[0]?.race;
+  const race = proof && raceTable(proof, sequenceInEnglish);
   const prefix = (label = ''): string => `   ${label.padEnd(7)}`;
   return findingRows(finding, options).flatMap(({ label, texts }) => [
     ...texts.map((text, index) => {
       const wrapped = wrap(prefix(index === 0 ? `${label}:` : ''), text, options.width, label === 'Log' ? 12 : 10);
       return label === 'Log' && options.isBrief ? wrapped.replace(/\n[^]*/, '…') : wrapped;
     }),
-    ...(label === 'When' && race ? raceLines(race).map((line) => prefix() + line) : []),
+    ...(label === 'When' && race ? aligned([race.head, ...race.rows]).map((line) => prefix() + line) : []),
   ]);
 }
 

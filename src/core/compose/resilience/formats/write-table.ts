@@ -1,12 +1,14 @@
 /** The table of a sandbox's writes in English, which the terminal, Markdown and HTML share. Pure. */
-import { listOf } from '../experiments/write-results.ts';
-import { isExcluded, type WriteCell, type WriteRow } from '../experiments/write-row.ts';
+import { listOf } from '../experiments/model/names.ts';
+import { isExcluded, type WriteCell, type WriteRow } from '../experiments/model/write-row.ts';
 import type { WriteFault } from '../recording/experiment-events.ts';
 import type { ResilienceReport } from '../result/report.ts';
 import { englishText, joinMessages } from '../texts/texts.ts';
 
-const SIGNS: Record<WriteCell['state'], string> = { fine: '✓', weak: '!', unclear: '?', none: '–' };
-export const WRITE_LEGEND = '✓ right  ! weak spot  ? inconclusive  – does not apply';
+type State = WriteCell['state'];
+
+const SIGNS: Record<State, string> = { fine: '✓', review: '~', weak: '!', unclear: '?', none: '–' };
+export const WRITE_LEGEND = '✓ right  ~ to review  ! weak spot  ? inconclusive  – does not apply';
 const TABLES_NAMED_MAX = 3;
 
 export const writeCellText = ({ said, weaknesses }: WriteCell): string =>
@@ -35,14 +37,18 @@ export function writeTable({ writes = [], sandbox }: ResilienceReport): string[]
   return rows.length === 0 ? [] : [['Write', ...faults, 'Changes'], ...rows];
 }
 
-/** A line for each reason of inconclusive checks, or for every check. */
-export function writeCheckLines({ writes = [] }: Pick<ResilienceReport, 'writes'>, isVerbose = false): string[] {
+/** A line for each reason of the checks in this state. */
+export function writeCheckLines({ writes = [] }: Pick<ResilienceReport, 'writes'>, state: State): string[] {
   const checks = writes.flatMap(({ request, cells }) =>
-    cells.flatMap((cell) =>
-      isVerbose || cell.state === 'unclear' ? { request, text: `${cell.fault}: ${writeCellText(cell)}` } : [],
-    ),
+    cells.flatMap((cell) => (cell.state === state ? { request, text: `${cell.fault}: ${writeCellText(cell)}` } : [])),
   );
-  return [...Map.groupBy(checks, ({ text }, index) => (isVerbose ? index : text)).values()].map(
-    (same) => `${listOf(same.map(({ request }) => request))}, ${same[0]?.text}`,
+  return [...Map.groupBy(checks, ({ text }) => text)].map(
+    ([text, same]) => `${listOf(same.map(({ request }) => request))}, ${text}`,
   );
 }
+
+/** What the signs of the table do not say. The others are findings, or passes, unless `isVerbose`. */
+export const signLines = (report: Pick<ResilienceReport, 'writes'>, isVerbose = false): string[] =>
+  (Object.keys(SIGNS) as State[])
+    .filter((state) => isVerbose || state === 'review' || state === 'unclear')
+    .flatMap((state) => writeCheckLines(report, state).map((line) => `${SIGNS[state]} ${line}`));

@@ -1,14 +1,16 @@
 /** A sandbox's writes, from their experiments to each form of the report. */
 import { describe, expect, test } from 'vitest';
-import { baselineText, compareWithBaseline, readBaseline } from '../baseline/baseline.ts';
+import { withAccepted } from '../baseline/accept.ts';
+import { joinMessages } from '../texts/texts.ts';
+import { baselineText, compareWithBaseline, describeComparison, readBaseline } from '../baseline/baseline.ts';
 import { outcomeOf } from '../baseline/outcome.ts';
-import { valueIdsIn } from '../experiments/difference-rows.ts';
+import { valueIdsIn } from '../experiments/report/difference-rows.ts';
 import { at, call, inserted, Notes, updated } from '../experiments/experiments.testing.ts';
-import { valueKey } from '../experiments/write-row.ts';
+import { valueKey } from '../experiments/model/write-row.ts';
 import { message } from '../message.ts';
-import { eventLine, HEADER_LINE, parseRecording, trailerLine } from '../recording/recording-text.ts';
+import { eventLine, HEADER_LINE, parseRecording, trailerLine } from '../formats/recording-text.ts';
 import { replay } from '../result/build-report.ts';
-import type { Proof } from '../audit/proof.ts';
+import type { Proof } from '../legacy/stored-results.ts';
 import type { Cell } from '../claims/cell.ts';
 import { causesOf } from '../result/causes.ts';
 import { withFixes } from '../result/comparison.ts';
@@ -21,7 +23,9 @@ import { reportJson } from './report-json.ts';
 import { reportJunit } from './report-junit.ts';
 import { reportMarkdown } from './report-markdown.ts';
 import { reportText, retestLines } from './report-text.ts';
-import { writeCheckLines } from './write-table.ts';
+import { signLines } from './write-table.ts';
+import type { Finding } from '../result/finding.ts';
+import { FAULT_NAMES } from '../recording/events.ts';
 
 type Defects = {
   losesFeed?: boolean;
@@ -83,12 +87,21 @@ test('every write has a row, with its states or its reason', () => {
   ]);
 });
 
-test('a write that cannot be tested makes the run inconclusive only if the user has named it', () => {
-  expect([{}, { only: 0 }, { only: 0, namesLast: true }].map((run) => outcomeOf(reportOf(run), null))).toEqual([
-    'done',
-    'done',
-    'inconclusive',
-  ]);
+test('a write without a verdict is inconclusive, unless it was not chosen or the baseline knows it', () => {
+  expect([{}, { only: 0 }].map((run) => outcomeOf(reportOf(run), null))).toEqual(['inconclusive', 'done']);
+  expect([compare({}, {}).outcome, compare({ only: 0 }, {}).outcome]).toEqual(['done', 'inconclusive']);
+  expect(reportJunit(compare({ only: 0 }, {}))).toContain(`${REQUESTS[3]}"><error`);
+  expect(compare({}, { only: 0, namesLast: true }).outcome, 'the user has named it').toBe('inconclusive');
+});
+
+test('a weak spot fails a run without a baseline', () => {
+  expect(outcomeOf(reportOf({ keepsName: true }), null)).toBe('failed');
+});
+
+test('a stopped run names what it has not reached', () => {
+  const notes = new Notes([{ request: 'POST /a', appended: [] }], { faults: ['cut', 'twice'] });
+  notes.record({ type: 'ended', atMs: 1, end: 'stopped', leftWorking: null });
+  expect(reportText(replay(notes.events), { width: 200 })).toContain('Not reached: cut, twice of POST /a');
 });
 
 test('the headline counts the tested writes, unless only outages were selected', () => {
@@ -153,7 +166,7 @@ test.each([
 });
 
 test('the brief form of a finding still names every write', () => {
-  const [seen] = findingsOf(reportOf({ losesFeed: true })).flatMap((one) => findingRows(one, { isBrief: true }));
+  const [, seen] = findingsOf(reportOf({ losesFeed: true })).flatMap((one) => findingRows(one, { isBrief: true }));
   expect(seen?.texts).toEqual([expect.stringContaining(REQUESTS[0] ?? ''), `Also: ${REQUESTS[1]}.`]);
 });
 
@@ -222,9 +235,28 @@ describe('a retest', () => {
     );
 
   test('says which writes are fixed, also one after the other', () => {
-    expect(lines({ losesFeed: true }, { only: 0 })).toEqual([`Fixed: ${REQUESTS[0]}`]);
+    expect(lines({ losesFeed: true }, { only: 0 })).toEqual([
+      `Fixed: ${REQUESTS[0]}`,
+      expect.stringMatching(`^Not tested again: .*${REQUESTS[1]}`),
+    ]);
     expect(lines({ losesFeed: true }, { only: 0 }, { only: 1 })).toEqual([`Fixed: ${REQUESTS[1]}`]);
     expect(lines({ losesFeed: true }, { losesFeed: true })).toEqual([]);
+  });
+
+  test('says which findings are still there, and never "No weak spots" beside an open one', () => {
+    const first = reportOf({ losesFeed: true });
+    const again = withFixes(first, reportOf({ losesFeed: true, keepsName: true }));
+    expect(findingsOf(again).map(({ isKnown }) => isKnown)).toEqual([false, true]);
+    const narrow = withFixes(first, reportOf({ only: 2 }));
+    expect(headlineOf(narrow)).toMatch(/^1 earlier weak spot is still open; this run has found no other;/);
+    expect(reportHtml(narrow, '')).toContain('class="verdict fail"');
+  });
+
+  test('forgets the weak spot of a route that is gone, but only in a run of everything', () => {
+    const without = { ...reportOf(), writes: [] };
+    const runs = [without, { ...without, faults: [...FAULT_NAMES] }];
+    const open = runs.map((run) => withFixes(reportOf({ keepsName: true }), run).sandbox?.earlier?.length);
+    expect(open).toEqual([1, 0]);
   });
 
   test('does not call a table fixed that is now never written', () => {
@@ -243,6 +275,17 @@ describe('a baseline', () => {
     expect(reportJunit(gate)).toContain(`name="${REQUESTS[2]}: cut" classname="${REQUESTS[2]}"><failure`);
   });
 
+  test('accepts one finding with its reason, and still fails on the other', () => {
+    const report = reportOf({ losesFeed: true, keepsName: true });
+    const [name, feed] = findingsOf(report) as [Finding, Finding];
+    const baseline = withAccepted(null, report, feed, 'the feed is best effort');
+    expect(baseline.accepted).toMatchObject([{ reason: 'the feed is best effort' }]);
+    expect(compareWithBaseline(baseline, report).worse).toMatchObject([{ edge: REQUESTS[2] }]);
+    const both = compareWithBaseline(withAccepted(baseline, report, name, 'known'), report);
+    expect(outcomeOf(report, both)).toBe('done');
+    expect(joinMessages(describeComparison(both, 'b'))).toMatch(/^2 weak spots are still open/);
+  });
+
   test('shows fixes, and leaves out the writes that were not chosen', () => {
     const { outcome, comparison } = compare({ losesFeed: true }, { only: 1 });
     expect([outcome, comparison.fixed.length, comparison.excluded]).toEqual(['done', 1, 2]);
@@ -255,8 +298,38 @@ describe('a baseline', () => {
 
 test('inconclusive checks with one reason share a line', () => {
   const report = reportOf({ losesFeed: true, isFlaky: true });
-  expect(writeCheckLines(report)).toEqual([
-    expect.stringMatching(/^POST web:80\/issues, POST web:80\/comments, cut: /),
+  expect(signLines(report)).toEqual([expect.stringMatching(/^\? POST web:80\/issues, POST web:80\/comments, cut: /)]);
+  expect(signLines(report, true).map(([sign]) => sign)).toEqual(['✓', '?']);
+});
+
+test('a baseline still knows a write whose label has gained a word', () => {
+  const report = reportOf({ keepsName: true });
+  const outcomeWith = (label: string) => {
+    const text = baselineText(report).replaceAll('PATCH web:80/user', label);
+    return outcomeOf(report, compareWithBaseline(readBaseline(new TextEncoder().encode(text), 'b'), report));
+  };
+  expect(['PATCH web:80/*', 'PATCH web:80/team', 'PATCH web:80/*/*'].map(outcomeWith)).toEqual([
+    'done',
+    'failed',
+    'failed',
   ]);
-  expect(writeCheckLines(report, true)).toHaveLength(3);
+});
+
+test('the shards of a run together judge each write once', () => {
+  const { events } = notesOf({ keepsName: true });
+  const shards = [1, 2, 3].map((index) =>
+    replay(events.map((event) => (event.type === 'sandbox' ? { ...event, shard: { index, count: 3 } } : event))),
+  );
+  const judged = shards.flatMap(({ writes = [] }) =>
+    writes.flatMap(({ request, cells }) => (cells.length > 0 ? request : [])),
+  );
+  expect(judged.toSorted()).toEqual(REQUESTS.slice(0, 3).toSorted());
+  expect(shards.filter((one) => outcomeOf(one, null) === 'failed')).toHaveLength(1);
+  expect(headlineOf(shards[1] as ResilienceReport)).toContain('shard 2 of 3');
+});
+
+test('a smoke test that has failed is inconclusive without a baseline', () => {
+  const report = reportOf({ only: 0 });
+  const notes = [message('resilience.write.command-failed', { failure: 'ended with exit code 1' })];
+  expect([report, { ...report, notes }].map((one) => outcomeOf(one, null))).toEqual(['done', 'inconclusive']);
 });

@@ -1,6 +1,4 @@
 /** What accompanied a weak spot. It decides no verdict. These types are stored and printed as JSON, so they hold no log text. */
-import type { EvidenceStep } from '../facts/evidence-step.ts';
-import type { WeaknessKind } from '../weakness-kind.ts';
 
 /** A log entry that normal operation did not have. */
 export type LogLine = {
@@ -39,32 +37,12 @@ export type Circumstances = {
   cuts?: CutPoint[];
   /** Set if the callee responded to all of the caller's last calls after the fault. */
   isReconnected?: true;
-  /** Set if no write request waits for the caller. `takes-jobs`: it fetches its jobs over this connection. */
+  /** Only in stored results of the audit. Set if no write request waits for the caller. `takes-jobs`: it fetches its jobs over this connection. */
   worker?: 'takes-jobs' | 'runs-jobs';
-  /** The place that lacks writes, and one that has them. `isOneStore`: the request itself writes both, in one store. */
+  /** Likewise: the place that lacks writes, and one that has them. `isOneStore`: the request writes both, in one store. */
   split?: { missing: string; kept: string; isOneStore: boolean };
   /** Set if the service logged that it was stopping. */
   beganToStop?: true;
   /** Set if an init process passes the stop signal on to it. */
   hasInit?: true;
 };
-
-/** One call of a write, and what cutting it did. */
-export type StripCall = {
-  name: string;
-  /**
-   * The worst outcome. `uncut`: it was not cut, or only together with an unsafe call. `harmless`: the write was
-   * acknowledged, and stored as usual. `fails`: the write failed, with no weak spot. `unsafe`: it showed the weak spot `kind`.
-   */
-  result: 'uncut' | 'harmless' | 'fails' | 'unsafe';
-  kind?: WeaknessKind;
-  /** `count` of the `total` writes in which it was cut had that result. */
-  count: number;
-  total: number;
-  /** One such write, for a diagram. Both are empty if it is `uncut`. */
-  steps: EvidenceStep[];
-  log: LogLine[];
-};
-
-/** The calls of one write request on one connection, in their usual order. The fault ended at `faultMs`. */
-export type WriteStrip = { request: string; from: string; to: string; faultMs: number; calls: StripCall[] };

@@ -1,5 +1,4 @@
-/** Finds the calls whose cut made a write or a request go wrong. Pure. */
-import { median } from '../../../shared/statistics.ts';
+/** Finds the calls whose cut made a request go wrong. Pure. */
 import { nameOf, UNKNOWN_COMMAND } from '../facts/calls.ts';
 import type { Call } from '../recording/events.ts';
 import type { CutPoint } from './circumstances.ts';
@@ -11,15 +10,11 @@ type Copy = { positions: readonly Position[] };
 /** A call is blamed only if its cut went wrong at least this often. Below that, it may be a bystander. */
 const MIN_WRONG_RATIO = 0.5;
 
-export const wasCut = ({ call }: Position): boolean => call.isCut === true || call.isUnserved === true;
+const wasCut = ({ call }: Position): boolean => call.isCut === true || call.isUnserved === true;
 const sideOf = ({ call }: Position): CutPoint['lost'] => (call.isUnserved ? 'request' : 'response');
 
-/** Whether a command such as `INSERT orders` is about this table or collection, whose name may have a schema. */
-export const namesPlace = (command: string, place: string): boolean =>
-  command.toLowerCase().split(/[ .]/).at(-1) === place.toLowerCase().split('.').at(-1);
-
-/** Numbers the calls of one request. A COMMIT is named with its first write, preferably to one of the `places`. */
-export function positionsOf(calls: readonly Call[], places: readonly string[] = []): Position[] {
+/** Numbers the calls of one request. A COMMIT is named with its first write. */
+export function positionsOf(calls: readonly Call[]): Position[] {
   const counts = new Map<string, number>();
   /** By connection, the writes of its open transaction. */
   const open = new Map<number, string[]>();
@@ -27,9 +22,7 @@ export function positionsOf(calls: readonly Call[], places: readonly string[] = 
   return calls.map((call) => {
     const [command, after, writes] = [nameOf(call), permanent, open.get(call.callerPort)];
     const commits = /^(?:COMMIT|END|EXEC)$/i.test(command) && writes?.[0] !== undefined;
-    const name = commits
-      ? `${command} (${writes.find((one) => places.some((place) => namesPlace(one, place))) ?? writes[0]})`
-      : command;
+    const name = commits ? `${command} (${writes[0]})` : command;
     if (/^(?:BEGIN|START|MULTI)\b/i.test(command)) open.set(call.callerPort, []);
     else if (/^(?:COMMIT|END|EXEC|ROLLBACK|DISCARD)$/i.test(command)) open.delete(call.callerPort);
     else if (call.write) writes?.push(command);
@@ -62,22 +55,4 @@ export function blameCuts<One extends Copy>(all: readonly One[], wrong: readonly
   return candidates
     .filter(({ copies }) => copies.filter((copy) => unexplained.delete(copy)).length > 0)
     .toSorted((a, b) => writes(b) - writes(a));
-}
-
-/** The calls that most `intact` copies make, and the `required` ones, in their usual order. */
-export function usualPositions(
-  all: readonly Copy[],
-  intact: readonly Copy[],
-  required: readonly Position[],
-): Position[] {
-  const placed = all.flatMap((copy) => copy.positions.map((position, index) => ({ copy, position, index })));
-  return [...Map.groupBy(placed, ({ position }) => position.key)]
-    .flatMap(([key, group]) => {
-      const usual = group.filter(({ copy }) => intact.includes(copy));
-      const isListed = 2 * usual.length > intact.length || required.some((one) => one.key === key);
-      const rank = median((usual.length > 0 ? usual : group).map(({ index }) => index)) ?? 0;
-      return isListed ? group.slice(0, 1).map(({ position }) => ({ position, rank })) : [];
-    })
-    .toSorted((a, b) => a.rank - b.rank)
-    .map(({ position }) => position);
 }

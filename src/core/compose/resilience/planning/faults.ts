@@ -5,7 +5,7 @@ import { LONG_OUTAGE_MS } from '../claims/exposure.ts';
 import type { ServiceEdge } from '../edge.ts';
 import { DELAY_MS } from '../facts/check-facts.ts';
 import type { Usage } from '../facts/usage.ts';
-import type { FaultName } from '../recording/events.ts';
+import type { TrafficFault } from '../recording/events.ts';
 
 type FaultDefinition = {
   /** For the command-line help. */
@@ -17,7 +17,7 @@ type FaultDefinition = {
 };
 
 /** What finds most comes first. */
-export const FAULTS: Readonly<Record<FaultName, FaultDefinition>> = {
+export const FAULTS: Readonly<Record<TrafficFault, FaultDefinition>> = {
   // The typical time lies between that of a client with a timeout and that of one without.
   hung: { summary: 'connections stay open, and no response arrives', maxMs: OVERDUE_MS + 19_000, typicalMs: 19_000 },
   refused: { summary: 'connections are refused, open ones are reset', maxMs: OVERDUE_MS + 19_000, typicalMs: 8_000 },
@@ -27,15 +27,10 @@ export const FAULTS: Readonly<Record<FaultName, FaultDefinition>> = {
   restarted: { summary: 'the called service restarts at a new address', maxMs: 0, typicalMs: 10_000 },
   stop: { summary: 'the caller is stopped while requests are in flight', maxMs: 0, typicalMs: 8_000 },
   start: { summary: 'the caller starts while its dependencies refuse connections', maxMs: 100_000, typicalMs: 8_000 },
-  twice: { summary: 'each audited write is sent twice, in turn and at once', maxMs: 0, typicalMs: 8_000 },
-  kill: { summary: 'a service is killed while audited writes are in flight', maxMs: 0, typicalMs: 9_000 },
 };
 
-/** The least delay of each call to a store under `twice`. */
-export const MIN_TWICE_DELAY_MS = 10;
-
 /** How long a fault lasts even if its claims are decided earlier. */
-export const minimumMs = (fault: FaultName, { isKeptOpen }: Usage): number =>
+export const minimumMs = (fault: TrafficFault, { isKeptOpen }: Usage): number =>
   fault === 'refused' && isKeptOpen ? LONG_OUTAGE_MS : 0;
 
 /** A network fault expires this long after its planned end, so that it cannot outlive a crash of Orrery. */
@@ -69,7 +64,7 @@ const FRAMED = new Set([
 ]);
 
 /** What a network fault does to a connection's packets. */
-export function effectOf(fault: FaultName, usage: Usage): Partial<LinkSpec> {
+export function effectOf(fault: TrafficFault, usage: Usage): Partial<LinkSpec> {
   if (fault === 'hung') return { hangShare: 1, ...(FRAMED.has(usage.protocol) && { halfway: 'some' }) };
   if (fault === 'refused') return { refusalShare: 1 };
   if (fault === 'cut') return { cutShare: 1, cutsInTurn: true };

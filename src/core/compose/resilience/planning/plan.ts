@@ -21,8 +21,6 @@ export type Plan = {
   rows: { usage: Usage; faults: FaultName[] }[];
   /** The services that are stopped and started. */
   services: string[];
-  /** Those of them that take part in an audited write. Missing until the audit has learned. */
-  killed?: string[];
   /** Each service's depth in the call graph. Callers have lower numbers than their dependencies. */
   layers: ReadonlyMap<string, number>;
 };

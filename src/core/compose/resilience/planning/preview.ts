@@ -1,16 +1,12 @@
 /** What a run would restart and roughly how long it would take, before it has observed any traffic. Pure. */
 import { OUTSIDE } from '../../../shared/services/traffic.ts';
-import { ARRIVAL_MS } from '../audit/ledger.ts';
 import { OVERDUE_MS } from '../claims/earlier-wait.ts';
 import { HOST, type ServiceEdge } from '../edge.ts';
-import { SERVICE_FAULTS, type FaultName } from '../recording/events.ts';
+import { isTrafficFault, SERVICE_FAULTS, type FaultName } from '../recording/events.ts';
 import { FAULTS } from './faults.ts';
-import { LOSSY_FAULTS } from './schedule.ts';
 
-/** The observation and the restoration; and the learning of each write's destinations. */
+/** The observation and the restoration; and the trial of each write's copies. */
 const [AROUND_RUN_MS, LEARNING_MS] = [15_000, 8_000];
-/** The count of an audited check, with its average wait for missing writes. */
-const COUNT_MS = 4_000;
 /** Checks overlap only where no request meets both, which takes about this many connections for each. */
 const CONNECTIONS_PER_LANE = 7;
 
@@ -25,21 +21,18 @@ export function previewRun({ connections, faults, writes }: Choice): { restarted
   const tested = connections.filter(({ from, to }) => from !== OUTSIDE && from !== to);
   const servicesAt = (end: 'from' | 'to'): string[] =>
     [...new Set(tested.flatMap((one) => (one.to === OUTSIDE ? [] : one[end])))].filter((name) => name !== HOST);
-  const checks = faults.flatMap((fault): { ms: number; restarts?: string }[] => {
+  const checks = faults.filter(isTrafficFault).flatMap((fault): { ms: number; restarts?: string }[] => {
     const ms = FAULTS[fault].typicalMs;
-    if (fault === 'twice') return Array.from({ length: writes }, () => ({ ms }));
-    if (fault === 'kill' && writes === 0) return [];
     if (fault === 'restarted' || SERVICE_FAULTS.some((one) => one === fault))
       return servicesAt(fault === 'restarted' ? 'to' : 'from').map((restarts) => ({ ms, restarts }));
     // Clients of stores and brokers keep their connections open, and mostly lack a timeout.
     const isOutage = fault === 'hung' || fault === 'refused';
     return tested.map(({ protocol }) => ({ ms: isOutage && protocol !== 'http' ? OVERDUE_MS : ms }));
   });
-  const checksMs = checks.reduce((sum, { ms }) => sum + ms + (writes > 0 ? COUNT_MS : 0), 0);
+  const checksMs = checks.reduce((sum, { ms }) => sum + ms, 0);
   const lanes = Math.max(1, tested.length / CONNECTIONS_PER_LANE);
-  const lateMs = writes > 0 && faults.some((fault) => LOSSY_FAULTS.includes(fault)) ? ARRIVAL_MS / 2 : 0;
   return {
     restarted: [...new Set(checks.flatMap(({ restarts }) => restarts ?? []))].toSorted(),
-    ms: Math.round(AROUND_RUN_MS + writes * LEARNING_MS + checksMs / lanes + lateMs),
+    ms: Math.round(AROUND_RUN_MS + writes * LEARNING_MS + checksMs / lanes),
   };
 }

@@ -3,20 +3,19 @@
  * operation meets both, so that neither can hide the other. Pure.
  */
 import { OUTSIDE } from '../../../shared/services/traffic.ts';
-import type { Audit } from '../audit/audit.ts';
-import { writePath } from '../audit/write-path.ts';
 import { isService, serviceSubject, type ServiceEdge } from '../edge.ts';
 import { isBroker } from '../facts/calls.ts';
 import type { Normal } from '../facts/normal.ts';
 import { hasCalls, isRare } from '../facts/traffic-pattern.ts';
 import { operationKey, takesJobs, type Usage } from '../facts/usage.ts';
-import { SERVICE_FAULTS, type FaultName } from '../recording/events.ts';
+import { writePath } from '../facts/write-path.ts';
+import { SERVICE_FAULTS, type TrafficFault } from '../recording/events.ts';
 import { FAULTS } from './faults.ts';
 import type { Plan } from './plan.ts';
 
 /** One injection of a fault, with a check for each of its subjects. One restart tests all callers of a service. */
 export type Job = {
-  fault: FaultName;
+  fault: TrafficFault;
   subjects: ServiceEdge[];
   /** The connections that the fault touches. */
   usages: Usage[];
@@ -30,18 +29,16 @@ export type Job = {
   isAlone?: true;
   /** Set if it can only add a weak spot to the check of an earlier job. */
   isFollowUp?: true;
-  /** For `kill`: how often the worker has been killed already. */
-  earlierKills?: number;
   /** For `start`: dependencies that are stopped, instead of refusing connections. */
   without?: string[];
-  /** Set if it needs the user's write requests. `audited`: they are counted, so no other job may share them. */
-  writes?: 'sent' | 'audited';
+  /** Set if it needs the user's write requests. */
+  writes?: true;
 };
 
 /** More faults at once would slow a small machine, and distort the measurements. Rare traffic costs nothing. */
 const MAX_CONCURRENT = 6;
 
-export function jobOf(normal: Normal, fault: FaultName, subjects: ServiceEdge[]): Job {
+export function jobOf(normal: Normal, fault: TrafficFault, subjects: ServiceEdge[]): Job {
   const [first] = subjects;
   const restarts = first !== undefined && (fault === 'restarted' || isService(first)) ? first.to : null;
   const usages =
@@ -69,7 +66,7 @@ function producersFor(normal: Normal, usage: Usage): Usage[] {
   return normal.usages.filter(({ to, traffic }) => queues.includes(to) && (isRare(usage.traffic) || !isRare(traffic)));
 }
 
-export function readsQueue(usage: Usage): boolean {
+function readsQueue(usage: Usage): boolean {
   const { protocol, traffic, roles } = usage;
   if (traffic.flows.includes('pushed')) return true;
   if (![...roles.values()].includes('background')) return false;
@@ -77,31 +74,14 @@ export function readsQueue(usage: Usage): boolean {
   return isRare(traffic) ? protocol === 'redis' && takesJobs(usage) : protocol === 'redis' || isBroker(protocol);
 }
 
-/** The faults that can lose an audited write, those first that do so most often for the time that they take. */
-export const LOSSY_FAULTS: readonly FaultName[] = ['cut', 'refused', 'kill', 'stop', 'restarted'];
+const isSequel = ({ isAlone, isFollowUp }: Job): number => Number(isAlone ?? isFollowUp ?? false);
+
+/** A repeat waits for all first attempts. */
+export const inOrder = (jobs: readonly Job[]): Job[] =>
+  jobs.toSorted((a, b) => isSequel(a) - isSequel(b) || importance(a) - importance(b));
 
 /**
- * The worst first: checks that can lose data begin the run, so that the others fill the time that late writes get.
- * Calls that store a write go before those that pass it on, and a repeat waits for all first attempts. `twice`
- * follows the cuts, which lose a write most often.
- */
-export function inOrder(jobs: readonly Job[], { destinations }: Audit): Job[] {
-  const stores = new Set(destinations.map(({ place }) => place.store));
-  const rankOf = (job: Job): number[] => {
-    if (job.fault === 'twice') return [0, 0, LOSSY_FAULTS.indexOf('cut'), 2];
-    const isSequel = Number(job.isAlone ?? job.isFollowUp ?? false);
-    return job.writes === 'audited' && LOSSY_FAULTS.includes(job.fault)
-      ? [0, isSequel, LOSSY_FAULTS.indexOf(job.fault), Number(!job.subjects.some(({ to }) => stores.has(to)))]
-      : [1, isSequel, importance(job), 0];
-  };
-  return jobs
-    .map((job) => ({ job, rank: rankOf(job) }))
-    .toSorted((a, b) => a.rank.map((key, index) => key - (b.rank[index] ?? 0)).find((order) => order !== 0) ?? 0)
-    .map(({ job }) => job);
-}
-
-/**
- * The order of the other checks. Those of rare traffic mostly wait, so they begin first and run beside the others. Then
+ * The order of the checks. Those of rare traffic mostly wait, so they begin first and run beside the others. Then
  * come the outages of what requests depend on, and the restarts, which cannot overlap each other and so should overlap
  * the rest. One-way telemetry comes last.
  */
@@ -114,18 +94,17 @@ function importance(job: Job): number {
   return usages.some(({ parents }) => parents.size > 0) ? 0 : 1;
 }
 
-export function jobsOf(normal: Normal, { rows, services, killed = [] }: Plan, faults: readonly FaultName[]): Job[] {
+export function jobsOf(normal: Normal, { rows, services }: Plan, faults: readonly TrafficFault[]): Job[] {
   // The drivers of data stores are the clients that most often lack a timeout.
   const deepestFirst = rows.toReversed();
-  return (Object.keys(FAULTS) as FaultName[])
+  return (Object.keys(FAULTS) as TrafficFault[])
     .filter((fault) => faults.includes(fault))
     .flatMap((fault) => {
       const subjects = SERVICE_FAULTS.some((one) => one === fault)
-        ? (fault === 'kill' ? killed : services).map(serviceSubject)
+        ? services.map(serviceSubject)
         : deepestFirst.flatMap(({ usage: { from, to, port }, faults: applying }) =>
             applying.includes(fault) ? { from, to, port } : [],
           );
-      if (fault === 'twice') return subjects.length === 0 ? [] : jobOf(normal, fault, subjects);
       const groups =
         fault === 'restarted' ? [...Map.groupBy(subjects, ({ to }) => to).values()] : subjects.map((one) => [one]);
       return groups.map((group) => jobOf(normal, fault, group));
@@ -136,9 +115,8 @@ export function jobsOf(normal: Normal, { rows, services, killed = [] }: Plan, fa
  * Marks the jobs that need the user's writes. A write is one operation up to its last worker, however many queues and
  * outboxes lie between: a fault near its start would leave a worker without jobs, and so hide that worker's weak spots.
  */
-export function withWrites(normal: Normal, audit: Audit, jobs: readonly Job[]): Job[] {
-  const writes = audit.destinations.length > 0 ? 'audited' : 'sent';
-  const paths = audit.writers.map((own) => {
+export function withWrites(normal: Normal, writers: readonly number[], jobs: readonly Job[]): Job[] {
+  const paths = writers.map((own) => {
     const usages = writePath(normal, [own]);
     const origins = [...usages].flatMap((usage) => usage.origins.filter(({ from }) => from !== OUTSIDE));
     return { key: `write ${own}`, usages, background: new Set(origins.map(operationKey)) };
@@ -147,14 +125,13 @@ export function withWrites(normal: Normal, audit: Audit, jobs: readonly Job[]): 
     const keys = paths.flatMap(({ key, usages, background }) =>
       job.usages.some((usage) => usages.has(usage)) || overlap(background, job.operations) ? key : [],
     );
-    return keys.length === 0 ? job : { ...job, writes, operations: new Set([...job.operations, ...keys]) };
+    return keys.length === 0 ? job : { ...job, writes: true, operations: new Set([...job.operations, ...keys]) };
   });
 }
 
 const overlap = (a: ReadonlySet<string>, b: ReadonlySet<string>): boolean => [...a].some((item) => b.has(item));
 
 export function areInConflict(a: Job, b: Job): boolean {
-  if (a.fault === 'twice' || b.fault === 'twice' || (a.writes === 'audited' && b.writes === 'audited')) return true;
   if ((a.isAlone || b.isAlone) && overlap(a.services, b.services)) return true;
   if (b.services.has(a.restarts ?? '') || a.services.has(b.restarts ?? '')) return true;
   const isChain = a.usages.some((one) =>

@@ -7,17 +7,18 @@ import type { TapOutcome, TapProtocol } from '#protocol/tap.ts';
 import type { ResilienceMessage } from '../message.ts';
 import { experimentFields, sandboxFields, SETUPS, WRITE_FAULTS, type WriteFault } from './experiment-events.ts';
 import { loggedFields } from './log-events.ts';
-import { roundFields } from './round-events.ts';
-import { rowStateFields } from './row-states.ts';
 import { pacedFields, readFields, responseFields } from './traffic-events.ts';
 
 export const RECORDING_VERSION = 1;
 
 export const CONNECTION_FAULTS = ['slow', 'hung', 'refused', 'restarted', 'cut'] as const;
-export const SERVICE_FAULTS = ['stop', 'start', 'kill'] as const;
-/** `twice` is checked only on the connections that store an audited write. */
-export const FAULT_NAMES = [...CONNECTION_FAULTS, ...SERVICE_FAULTS, 'twice'] as const;
+export const SERVICE_FAULTS = ['stop', 'start'] as const;
+export const TRAFFIC_FAULTS = [...CONNECTION_FAULTS, ...SERVICE_FAULTS] as const;
+export type TrafficFault = (typeof TRAFFIC_FAULTS)[number];
+/** Stored reports, baselines and recordings also have `kill` and `twice` under traffic. */
+export const FAULT_NAMES = [...TRAFFIC_FAULTS, 'kill', 'twice'] as const;
 export type FaultName = (typeof FAULT_NAMES)[number];
+export const isTrafficFault = (fault: string): fault is TrafficFault => TRAFFIC_FAULTS.some((one) => one === fault);
 /** Only a sandbox has `pair`. */
 export type AnyFault = FaultName | WriteFault;
 
@@ -88,8 +89,6 @@ const service = z.object({
   /** All of its IP addresses as one string, for comparison; empty while it is down. */
   addresses: text,
   isUp: z.boolean(),
-  /** How many of its containers run, if several do. */
-  replicas: z.number().exactOptional(),
 });
 export type Service = z.infer<typeof service>;
 
@@ -121,23 +120,6 @@ const ownRequest = z.object({
 });
 export type OwnRequest = z.infer<typeof ownRequest>;
 
-const place = { store: text, name: text, kind: z.enum(['table', 'collection', 'keys', 'request']) };
-
-/** What has changed in the stores since they were last read. A place that is listed was read, also without changes. */
-const count = {
-  startMs: ms,
-  /** Set if every place was searched, not only the destinations. */
-  isSearch: flag,
-  stores: z.array(text),
-  /** Each change is a serial number, and how often the place now holds its mark. */
-  marks: z.array(
-    z.object({ ...place, ...rowStateFields, expires: flag, changes: z.array(z.tuple([z.number(), z.number()])) }),
-  ),
-  /** `offset` is the difference from the number's first reading, because its value is the user's data. */
-  numbers: z.array(z.object({ ...place, field: text.nullable(), offset: z.number() })),
-  unread: z.array(z.object({ store: text, name: text.nullable(), cause: text })),
-};
-
 const event = <Type extends string, Fields extends z.ZodRawShape>(type: Type, fields: Fields) =>
   z.object({ type: z.literal(type), atMs: ms, ...fields });
 const trial = z.number();
@@ -162,14 +144,8 @@ export const recordedEvent = z.discriminatedUnion('type', [
   event('workload', { requests: z.array(ownRequest), warnings: z.array(note) }),
   /** The period of normal operation, from `startMs` until now, has ended. */
   event('observed', { startMs: ms }),
-  /** The user's requests that write, by their index, and the patterns of the destinations to leave out. */
-  event('audit', {
-    prefix: text,
-    requests: z.array(z.object({ own: z.number(), isMarked: z.boolean(), hasSteps: z.literal(true).optional() })),
-    ignored: z.array(text),
-    /** How long after a recovery a write may still arrive, if the user has chosen that. */
-    arrivalMs: ms.exactOptional(),
-  }),
+  /** The indexes of the user's requests that write. `hasSteps`: one of them needs preparing steps. */
+  event('writers', { requests: z.array(z.number()), hasSteps: flag }),
   /** One copy of such a request has ended. `status` is null without a whole response. */
   event('write', {
     serial: z.number(),
@@ -181,13 +157,6 @@ export const recordedEvent = z.discriminatedUnion('type', [
   }),
   event('read', readFields),
   event('paced', pacedFields),
-  event('counted', count),
-  /**
-   * The writes since the last such event have had their time to arrive. They belong to this trial, or else to learning.
-   * `alone` is set if replicas were stopped for them, and names the services that had only one throughout.
-   */
-  event('settled', { trial: trial.nullable(), alone: z.array(text).exactOptional() }),
-  event('learned', {}),
   /** A trial injects one fault, and has a check for each subject. `isFollowUp`: it only adds to another trial. */
   event('trial', { trial, fault: z.enum(FAULT_NAMES), subjects: z.array(z.object(edge)), isFollowUp: flag }),
   event('phase', { trial, phase: z.enum(['injected', 'signalled', 'healing', 'healed']) }),
@@ -203,7 +172,6 @@ export const recordedEvent = z.discriminatedUnion('type', [
     unseen: z.object({ subject: z.object(edge), fault: z.enum(FAULT_NAMES), kind: text }).exactOptional(),
   }),
   event('logged', loggedFields),
-  event('round', roundFields),
   /** The experiments of a sandbox begin. They have an `ended` of their own, after which a run under traffic may follow. */
   event('sandbox', sandboxFields),
   event('experiment', experimentFields),
@@ -236,6 +204,8 @@ export const recordedEvent = z.discriminatedUnion('type', [
     shortLived: z.array(z.string()).exactOptional(),
   }),
   event('write-tested', { write: z.number(), fault: z.enum(WRITE_FAULTS) }),
+  /** Its experiments can show a defect, but not that it has none. */
+  event('write-unclear', { write: z.number(), reason: note }),
   event('write-untested', { write: z.number(), reason: note }),
   event('callers', {
     callers: z.array(z.object({ ...edge, program: text, evidence: text, present: z.array(text).exactOptional() })),

@@ -5,8 +5,12 @@
 import { z } from 'zod';
 import type { GatedCall } from '#protocol/call-gate.ts';
 
-/** The faults that a sandbox tries on each write. */
-export const WRITE_FAULTS = ['cut', 'twice', 'kill', 'pair'] as const;
+/** By the action of an outage, its fault. Each takes seconds, so only some writes get it. */
+export const OUTAGES = { refuse: 'refused', hang: 'hung', stop: 'stop', restart: 'restarted' } as const;
+export type Outage = (typeof OUTAGES)[keyof typeof OUTAGES];
+
+/** The faults that a sandbox tries on writes. */
+export const WRITE_FAULTS = ['cut', 'twice', 'kill', 'pair', 'refused', 'hung', 'stop', 'restarted'] as const;
 export type WriteFault = (typeof WRITE_FAULTS)[number];
 
 /** How the two requests of a race differ from those of the smoke test. */
@@ -35,6 +39,8 @@ const cell = z.object({
   masked: number.exactOptional(),
   /** JSON without its times and generated ids. `same`: only those have changed. */
   outline: z.union([z.literal('same'), z.object({ to: number, masked: number })]).exactOptional(),
+  /** By path, what has changed in a JSON value. */
+  parts: z.record(text, z.object({ to: number, masked: number.exactOptional() })).exactOptional(),
   /** In a new row, it equals the status of a response. */
   isStatus: flag,
   /** Equal for two updates that replace the same words and digits, however those are formatted. */
@@ -120,6 +126,9 @@ const plan = z.object({
    * execute the call before either commits it. `follow-up` keeps a job's call waiting while a later write changes its record.
    * `stale-edit` keeps that later write's call waiting while the job ends. `write-during` keeps a call to a cache waiting while a
    * second write runs, and has `read-around` of both writes as its reference. Under `error` the database fails the statement.
+   * `refuse` refuses the call's connection from then on, until after the response. `hang` keeps the call waiting until its
+   * caller gives up, and then delivers it. `stop` sends the caller SIGTERM while its call waits. `restart` restarts the
+   * callee after the response, while the workers are down.
    */
   action: z
     .object({
@@ -139,6 +148,10 @@ const plan = z.object({
         'read-during',
         'read-around',
         'write-during',
+        'refuse',
+        'hang',
+        'stop',
+        'restart',
       ]),
       point,
       /** For `hold`: both writes are sent together, while their calls to the key stores are delayed. */
@@ -162,11 +175,20 @@ const plan = z.object({
       holdsResponse: flag,
       /** For `stale-edit`: where the job waits until the later write has read its record. */
       job: point.exactOptional(),
+      /** For `kill`: the write is sent a second time while its job is held. Both must take effect. */
+      isBusy: flag,
+      /** For `restart`: the services that are down meanwhile. */
+      workers: z.array(text).exactOptional(),
     })
     .exactOptional(),
 });
 export type ExperimentPlan = z.infer<typeof plan>;
 export type Action = NonNullable<ExperimentPlan['action']>;
+
+export const meetsFewWrites = (fault: WriteFault): boolean => Object.values<WriteFault>(OUTAGES).includes(fault);
+
+export const outageOf = ({ action }: Pick<ExperimentPlan, 'action'>): Outage | undefined =>
+  action && (OUTAGES as Partial<Record<Action['type'], Outage>>)[action.type];
 
 const experiment = plan.extend({
   startMs: number,
@@ -182,6 +204,8 @@ const experiment = plan.extend({
   /** After an `error`, its transaction has stayed open and broken the next request. */
   isLeftOpen: flag,
   calls: z.array(call),
+  /** For a hold, the writes and the reads of the changed tables, as they were served. `side` is missing where either request may have made it. */
+  order: z.array(z.object({ to: text, command: text, side: z.literal([1, 2]).exactOptional() })).exactOptional(),
   changes: z.array(change),
   /** The changes just before the held job, or the held follow-up, was released. */
   interim: z.array(change).exactOptional(),
@@ -197,7 +221,11 @@ export type Experiment = z.infer<typeof experiment>;
 
 export const experimentFields = experiment.shape;
 
+export const shard = z.object({ index: z.int().min(1), count: z.int().min(1) });
+
 export const sandboxFields = {
+  /** The writes of the other shards are only learned, and raced with those of this one. */
+  shard: shard.exactOptional(),
   faults: z.array(z.enum(WRITE_FAULTS)),
   /** The services whose changes are read, and those of them that hold keys instead of tables. */
   stores: z.array(text),

@@ -61,8 +61,8 @@ export class Pacer {
   }
 
   /** Counts requests that are sent now. The next one waits for all of them. */
-  take(nowMs: number, count = 1): void {
-    this.#nextMs = Math.max(this.#nextMs, nowMs) + count * this.#gapMs;
+  take(nowMs: number): void {
+    this.#nextMs = Math.max(this.#nextMs, nowMs) + this.#gapMs;
     this.#sentMs = [...this.#sentMs.slice(-GAP_SAMPLES), nowMs];
   }
 

@@ -4,7 +4,7 @@
  * A body has failed if it states an error, or if other content has taken the place of the normal one. A body that only
  * lacks something, or has something more, still acknowledges its write: an application that swallows an error responds so.
  */
-import { shapeOf, STATUS, type BodyShape, type FieldValue, type Part } from './response-shape.ts';
+import { STATUS, type BodyShape, type FieldValue, type Part } from './response-shape.ts';
 
 /** `unusual` is still a success. */
 export type BodyResult = 'usual' | 'unusual' | 'failed';
@@ -135,7 +135,3 @@ export function compareBody(body: BodyShape, normal: NormalBody | null, isWrite:
     (isWrite && lacksWords(body, normal));
   return differs ? 'unusual' : 'usual';
 }
-
-/** Whether the body says that its request failed. `successes` are bodies that the same request got when it worked. */
-export const bodySaysFailure = (body: string, successes: readonly string[] = [], isWrite = true): boolean =>
-  compareBody(shapeOf(body), normalBodyOf(successes.map(shapeOf)), isWrite) === 'failed';

@@ -1,4 +1,5 @@
 /** Learns the normal responses of one of the user's requests, and says of each response whether it is a failure. Pure. */
+import { decodeHTMLStrict } from 'entities/decode';
 import { compareBody, normalBodyOf, type BodyResult, type NormalBody } from './response-body.ts';
 import { shapeOf, type BodyShape } from './response-shape.ts';
 
@@ -20,16 +21,12 @@ const MAX_SAMPLES = 200;
 const PAGE_LENGTH_MAX = 200_000;
 /** The server has lost a persisted GraphQL query, and waits for the client to send its document again. */
 const FORGOTTEN_QUERY = /^\s*\{\s*"errors".{0,200}Persisted_?Query_?Not_?Found/is;
-const ENTITIES: Record<string, string> = { amp: '&', lt: '<', gt: '>', quot: '"', apos: "'", nbsp: ' ' };
 
 /** Text without the escapes of JSON, HTML and URLs, and without white space, which people do not copy exactly. */
 export const plain = (text: string): string =>
-  text
-    .replaceAll(/\\u([\da-f]{4})|&#x([\da-f]{1,5});/gi, (_, json?: string, html?: string) =>
-      String.fromCodePoint(Number.parseInt(json ?? html ?? '', 16)),
-    )
-    .replaceAll(/&#(\d{1,6});/g, (_, code: string) => String.fromCodePoint(Number(code)))
-    .replaceAll(/&(amp|lt|gt|quot|apos|nbsp);/g, (_, name: string) => ENTITIES[name] ?? '')
+  decodeHTMLStrict(
+    text.replaceAll(/\\u([\da-f]{4})/gi, (_, code: string) => String.fromCodePoint(Number.parseInt(code, 16))),
+  )
     .replaceAll(/(?:%[\da-f]{2})+/gi, (bytes) => new URLSearchParams(`v=${bytes}`).get('v') ?? '')
     .replaceAll(/[\s+\\]+/g, '')
     .normalize();

@@ -13,28 +13,22 @@ export const isSuccess = ({ status, isFailed }: Read | Write): boolean => status
 export class Responses {
   /** In the order of their ends. */
   readonly reads: Read[] = [];
-  /** By serial number. */
-  readonly writes = new Map<number, Write>();
   /** The least time between two requests; 0 unless the user or a rate limit has set it. */
   gapMs = 0;
-  /** The least time between two copies of a write; 0 unless its work drains slowly. */
+  /** The least time between two copies of a write; 0 unless an earlier release has paced them. */
   writeIntervalMs = 0;
   /** The last rejection by a rate limit. */
   limit: RateLimit | null = null;
-  /** The time that the user allows for a write to arrive, if not the default. */
-  arrivalMs: number | undefined;
   readonly #byTrace = new Map<number | undefined, Read | Write>();
   readonly #requests = new Set<number>();
 
   add(event: RecordedEvent): void {
-    if (event.type === 'audit') this.arrivalMs = event.arrivalMs;
     if (event.type === 'paced') [this.gapMs, this.limit] = [event.gapMs, event.limit ?? this.limit];
     if (event.type === 'paced') this.writeIntervalMs = event.writeIntervalMs ?? this.writeIntervalMs;
     if (event.type !== 'read' && event.type !== 'write') return;
     this.#requests.add(event.own);
     if (event.trace !== undefined) this.#byTrace.set(event.trace, event);
     if (event.type === 'read') this.reads.push(event);
-    else this.writes.set(event.serial, event);
   }
 
   /** The least time between two copies of one request. */

@@ -14,8 +14,6 @@ export const responseFields = {
   isForgotten: flag,
   /** Rejected by a rate limit, which is evidence of nothing. */
   isThrottled: flag,
-  /** This copy of a write had been sent before, with the same mark. */
-  isRepeat: flag,
 };
 
 /** A read has got a whole response. */
@@ -26,16 +24,12 @@ export const readFields = {
   ...responseFields,
   /** Equal bodies have equal numbers. Missing for one that could be any request's, such as `[]`. */
   body: z.number().exactOptional(),
-  /** The serial numbers of the marks in the body: the highest of each write request. Missing if it was not read. */
-  shown: z.array(z.number()).exactOptional(),
-  /** How many marks it holds. */
-  marks: z.number().exactOptional(),
 };
 
 /** From now on, the user's requests are sent at least `gapMs` apart. */
 export const pacedFields = {
   gapMs: z.number(),
-  /** The least time between two copies of a write, if the work that follows it limits their rate; 0 ends that. */
+  /** Only in recordings of earlier releases: the least time between two copies of a write; 0 ends that. */
   writeIntervalMs: z.number().exactOptional(),
   /** Set if a rate limit is the cause. No request is sent before `untilMs`, and none at all once `isUsedUp`. */
   limit: z.object({ request: z.string(), untilMs: z.number(), isUsedUp: flag }).exactOptional(),

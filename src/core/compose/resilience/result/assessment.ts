@@ -1,9 +1,5 @@
 /** Reduces the events of a recording to the verdicts of its checks. A live run and a replay use it alike. Pure. */
 import type { WeaknessKind } from '../weakness-kind.ts';
-import { Audit } from '../audit/audit.ts';
-import { AuditedCheck } from '../audit/audited-check.ts';
-import { brokersOn, isAudited, servicesRead, writePath } from '../audit/write-path.ts';
-import { auditEvidence } from '../claims/audit-evidence.ts';
 import { isWeaknessKind } from '../claims/claims.ts';
 import { OVERDUE_MS, overdueUpstream } from '../claims/earlier-wait.ts';
 import { addEvidence, combine, verdictOf, type Attempt } from '../claims/verdict.ts';
@@ -15,9 +11,13 @@ import type { Usage } from '../facts/usage.ts';
 import { message, type ResilienceMessage } from '../message.ts';
 import { planOf, type Plan } from '../planning/plan.ts';
 import { jobOf } from '../planning/schedule.ts';
-import type { EventOf, FaultName, RecordedEvent } from '../recording/events.ts';
-import { twiceCell } from '../claims/twice-cell.ts';
-import { Rounds } from '../races/rounds.ts';
+import {
+  isTrafficFault,
+  type EventOf,
+  type FaultName,
+  type RecordedEvent,
+  type TrafficFault,
+} from '../recording/events.ts';
 import { Explainer, type Explain } from './explainer.ts';
 import { Timeline } from '../recording/timeline.ts';
 import { attributeRepair } from './repairs.ts';
@@ -25,13 +25,11 @@ import type { Cell } from '../claims/cell.ts';
 
 /** `services` are those that its operations pass through, and `company` those of the trials that overlapped it. */
 type TrackedTrial = Trial & { open: Set<string>; services: ReadonlySet<string>; company: Set<string> };
-/** `attempt` is the verdict on the traffic. The counts of the audit complete it, if it has a `check`. */
 type Checked = {
   trial: number;
   subject: ServiceEdge;
   atMs: number;
   attempt: Attempt;
-  check: AuditedCheck | null;
   explain: Explain;
 };
 
@@ -40,13 +38,13 @@ const RETENTION_MS = 60_000;
 
 export class Assessment {
   readonly timeline = new Timeline();
-  readonly audit = new Audit();
-  readonly rounds = new Rounds(this.audit, this.timeline);
-  /** The connections on which the user's writes travel. */
-  writePath: ReadonlySet<Usage> = new Set();
+  /** The indexes of the user's requests that write. */
+  writers: number[] = [];
+  /** Whether one of them needs preparing steps. */
+  hasSteps = false;
   project = '';
   startedAtMs = 0;
-  faults: FaultName[] = [];
+  faults: TrafficFault[] = [];
   only: string[] = [];
   normal: Normal | null = null;
   plan: Plan | null = null;
@@ -63,10 +61,6 @@ export class Assessment {
   /** By check, a claim that the runner had no means to test. */
   readonly #unseen = new Map<string, NonNullable<Cell['unseen']>[number]>();
 
-  /** The services whose data the `--read` requests show. */
-  #read: ReadonlySet<string> | null = null;
-  #audited: ReadonlySet<Usage> = new Set();
-
   get trials(): ReadonlyMap<number, TrackedTrial> {
     return this.#trials;
   }
@@ -77,14 +71,12 @@ export class Assessment {
 
   add(event: RecordedEvent): void {
     this.timeline.add(event);
-    if (!this.rounds.owns(event)) this.audit.add(event);
     this.#explainer.add(event);
-    this.rounds.add(event, this.normal);
-    if (event.type === 'learned')
-      for (const { usage, faults } of this.plan?.rows ?? []) if (this.rounds.appliesTo(usage)) faults.push('twice');
     const trial = 'trial' in event ? this.#trials.get(event.trial ?? 0) : undefined;
-    if (event.type === 'began')
-      [this.project, this.startedAtMs, this.faults, this.only] = [event.project, event.atMs, event.faults, event.only];
+    if (event.type === 'began') {
+      [this.project, this.startedAtMs, this.only] = [event.project, event.atMs, event.only];
+      this.faults = event.faults.filter(isTrafficFault);
+    } else if (event.type === 'writers') [this.writers, this.hasSteps] = [event.requests, event.hasSteps === true];
     else if (event.type === 'workload') this.workload = event;
     else if (event.type === 'callers') this.callers = event.callers;
     else if (event.type === 'note') this.#note(event);
@@ -93,11 +85,7 @@ export class Assessment {
     else if (event.type === 'observed') {
       this.normal = new Normal(this.timeline, { startMs: event.startMs, endMs: event.atMs });
       this.plan = planOf(this.timeline, this.normal, this.only);
-      this.writePath = writePath(this.normal, this.audit.writers);
-      this.audit.brokers = brokersOn(this.writePath);
-    } else if (event.type === 'learned' || event.type === 'settled') this.#followAudit();
-    else if (event.type === 'calls') this.#followLateReads(event);
-    else if (event.type === 'trial') this.#begin(event);
+    } else if (event.type === 'trial') this.#begin(event);
     else if (event.type === 'exited' && !event.isRequested) this.#attributeExit(event);
     else if (event.type === 'repair') this.#attributeRepair(event);
     else if (trial === undefined) return;
@@ -119,11 +107,10 @@ export class Assessment {
       earlierFaults: [...new Set(earlierFaults)],
       earlierWait: this.#earlierWaits.get(connectionKey(subject)),
     };
-    return new CheckFacts({ ...context, ...earlier, audited: this.#audited }, [first, ...others]);
+    return new CheckFacts({ ...context, ...earlier }, [first, ...others]);
   }
 
   cell(subject: ServiceEdge, fault: FaultName): Cell | null {
-    if (fault === 'twice') return twiceCell(this.rounds, subject);
     const cell = combine(this.#attemptsAt(subject, fault));
     const unseen = this.#unseen.get(`${connectionKey(subject)} ${fault}`);
     if (cell === null || unseen === undefined) return cell;
@@ -157,7 +144,7 @@ export class Assessment {
       .get(connectionKey(subject))
       ?.findLast(({ attempt }) => attempt.cell.fault === fault && !attempt.isFollowUp);
     if (last?.attempt.tentative) return true;
-    const doubt = last && this.#completed(last).doubt;
+    const doubt = last?.attempt.doubt;
     if (!last || !doubt || doubt.isFinal) return false;
     const wasAlone = this.#trials.get(last.trial)?.company.has(subject.from) !== true;
     return !(
@@ -186,42 +173,8 @@ export class Assessment {
 
   #attemptsAt(subject: ServiceEdge, fault: FaultName): Attempt[] {
     return (this.#checked.get(connectionKey(subject)) ?? []).flatMap((checked) =>
-      checked.attempt.cell.fault === fault ? checked.explain(this.#completed(checked)) : [],
+      checked.attempt.cell.fault === fault ? checked.explain(checked.attempt) : [],
     );
-  }
-
-  #completed({ trial, subject, attempt, check }: Checked): Attempt {
-    const { audit } = this;
-    const period = audit.periodOf(trial);
-    // The second restart of a service is counted together with the first.
-    if (check === null || (period === undefined && (attempt.isFollowUp || !check.isAudited))) return attempt;
-    const earlier = (this.#checked.get(connectionKey(subject)) ?? []).flatMap((one) =>
-      one.trial < trial && one.attempt.cell.fault === attempt.cell.fault ? one.trial : [],
-    );
-    return addEvidence(
-      attempt,
-      auditEvidence(audit, check, trial, attempt.cell.weaknesses, { earlier, series: this.rounds.series }),
-    );
-  }
-
-  /** A count can show that a destination is none, which changes what later checks may rely on. */
-  #followAudit(): void {
-    const { normal, plan, audit } = this;
-    if (normal === null || plan === null) return;
-    if (audit.reference !== null) this.#read ??= servicesRead(this.timeline, normal, audit);
-    const audited = [...this.writePath].filter((usage) => isAudited(normal, audit, usage, this.#read ?? new Set()));
-    this.#audited = new Set(audited);
-    if (audit.requests.length > 0)
-      plan.killed ??= plan.services.filter((service) => audited.some(({ from }) => from === service));
-    this.version += 1;
-  }
-
-  /** A tap that has stalled reports the reads of the learning after its end. Once a check has ended, they may be forgotten. */
-  #followLateReads({ calls }: EventOf<'calls'>): void {
-    const endMs = this.audit.reference?.endMs ?? -Infinity;
-    if (this.#checked.size > 0 || calls.every(({ startMs }) => startMs > endMs)) return;
-    this.#read = null;
-    this.#followAudit();
   }
 
   #usagesOf(subject: ServiceEdge): Usage[] {
@@ -241,7 +194,7 @@ export class Assessment {
   }
 
   #begin({ trial: id, ...event }: EventOf<'trial'>): void {
-    if (this.normal === null) return;
+    if (this.normal === null || !isTrafficFault(event.fault)) return;
     const { services } = jobOf(this.normal, event.fault, event.subjects);
     const trial = {
       ...event,
@@ -267,9 +220,8 @@ export class Assessment {
     const key = connectionKey(subject);
     if (!trial.open.delete(key) || this.#usagesOf(subject).length === 0) return;
     const facts = this.facts(id, subject, atMs);
-    const check = this.audit.destinations.length === 0 ? null : new AuditedCheck(facts, this.audit);
     const [attempt, explain] = [verdictOf(facts), this.#explainer.forCheck(facts)];
-    this.#checked.set(key, [...(this.#checked.get(key) ?? []), { trial: id, subject, atMs, attempt, check, explain }]);
+    this.#checked.set(key, [...(this.#checked.get(key) ?? []), { trial: id, subject, atMs, attempt, explain }]);
     if (trial.fault === 'hung' && facts.faultMs >= OVERDUE_MS) this.#noteUpstreamWaits(id, facts);
     this.timeline.forgetBefore(Math.min(trial.atMs, ...this.#active.map((other) => other.atMs)) - RETENTION_MS);
     this.version += 1;

@@ -1,14 +1,15 @@
 /** Builds the report of a run, or of a recording. Pure. */
 import { OUTSIDE } from '../../../shared/services/traffic.ts';
 import { longestBlockMs } from '../advice/timeout-value.ts';
-import { auditSummaryOf, describeAudit } from '../audit/summary.ts';
 import { connectionKey, edgeFilter, edgeOf, edgeText, HOST, serviceSubject, type ServiceEdge } from '../edge.ts';
 import { checkRequest, servicesReached } from '../facts/preflight.ts';
 import { isIdle, isRare } from '../facts/traffic-pattern.ts';
 import { callsAfterRestart } from '../facts/variation.ts';
+import { isWriteRequest } from '../facts/writes.ts';
+import { isStoredCount } from '../legacy/migrate-recording.ts';
 import { message, type ResilienceMessage } from '../message.ts';
 import { reasonUntested } from '../planning/plan.ts';
-import { FAULT_NAMES, type RecordedEvent } from '../recording/events.ts';
+import { TRAFFIC_FAULTS, type RecordedEvent } from '../recording/events.ts';
 import { Assessment } from './assessment.ts';
 import type { Cell } from '../claims/cell.ts';
 import { REPORT_VERSION, type ConnectionRow, type ResilienceReport } from './report.ts';
@@ -33,7 +34,7 @@ export function replay(events: readonly RecordedEvent[]): ResilienceReport {
 }
 
 const cellsOf = (assessment: Assessment, subject: ServiceEdge): Cell[] =>
-  FAULT_NAMES.flatMap((fault) => assessment.cell(subject, fault) ?? []);
+  TRAFFIC_FAULTS.flatMap((fault) => assessment.cell(subject, fault) ?? []);
 
 function rowsOf(assessment: Assessment, nowMs: number): ConnectionRow[] {
   const { plan, normal, timeline, ended } = assessment;
@@ -78,8 +79,6 @@ export function buildReport(assessment: Assessment, nowMs: number): ResilienceRe
     ({ failure, atMs }) =>
       failure !== undefined && atMs <= (normal?.range.endMs ?? 0) && atMs >= (normal?.range.endMs ?? 0) - 3_000,
   );
-  const audit = auditSummaryOf(assessment.audit);
-  if (audit) audit.writes += assessment.rounds.writeCount;
   const report: ResilienceReport = {
     version: REPORT_VERSION,
     project,
@@ -91,7 +90,6 @@ export function buildReport(assessment: Assessment, nowMs: number): ResilienceRe
     rows,
     services: (plan?.services ?? []).map((service) => ({
       service,
-      ...(plan?.killed?.includes(service) && { isKilled: true }),
       cells: cellsOf(assessment, serviceSubject(service)),
     })),
     untested,
@@ -100,7 +98,6 @@ export function buildReport(assessment: Assessment, nowMs: number): ResilienceRe
     ),
     unobserved: [...new Set(failures.map(({ service, failure }) => `${service} (${failure})`))],
     callers,
-    ...(audit && { audit }),
     ...(ended && { end: ended.end, leftWorking: ended.leftWorking }),
     notes: [],
   };
@@ -109,13 +106,21 @@ export function buildReport(assessment: Assessment, nowMs: number): ResilienceRe
     ...report,
     notes: [
       ...warnings,
-      ...(audit ? describeAudit(audit, ended !== null) : []),
+      ...untestedData(assessment),
       ...notesOn(report),
       ...repairsIn(assessment),
       ...assessment.notes,
       ...overloadIn(assessment, nowMs),
     ],
   };
+}
+
+/** A check that passes under writes says nothing about what they stored. A migrated recording has its counts instead. */
+function untestedData({ normal, notes }: Assessment): ResilienceMessage[] {
+  const origins = normal?.usages.flatMap((usage) => usage.origins.filter(({ from }) => from !== usage.from)) ?? [];
+  const names = new Set(origins.map(({ name }) => name).filter(isWriteRequest));
+  if (names.size === 0 || notes.some(isStoredCount)) return [];
+  return [message('resilience.note.data-untested', { names: [...names].toSorted().join(', ') })];
 }
 
 function notesOn({

@@ -51,7 +51,7 @@ function causeOf(weakness: ReportedWeakness): string {
 const writesOf = ({ sightings }: Cause): number =>
   sightings.reduce((sum, one) => sum + (one.proof ? countOf(one) : 0), 0);
 
-/** Each write that the audit found wrong has a cause of its own. What only the packets showed belongs to the first. */
+/** In a report of an earlier release, each write that was counted wrong has a cause of its own. What only the packets showed belongs to the first. */
 function byRequest(sightings: readonly ReportedWeakness[]): ReportedWeakness[][] {
   const first = sightings.find(({ proof }) => proof)?.proof;
   return [...Map.groupBy(sightings, ({ proof = first }) => proof?.request).values()];

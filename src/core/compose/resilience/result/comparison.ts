@@ -1,12 +1,9 @@
 /** Compares a run with the one before it: what was fixed, and which results still stand. Pure. */
 import { OUTSIDE } from '../../../shared/services/traffic.ts';
-import { changedDestinations } from '../audit/pinned.ts';
-import { isAboutLeftWrites } from '../audit/summary.ts';
-import { placeKey } from '../recording/reading.ts';
-import type { WeaknessKind } from '../weakness-kind.ts';
+import { isAboutLeftWrites, raceKey } from '../legacy/stored-results.ts';
+import { DATA_KINDS, type WeaknessKind } from '../weakness-kind.ts';
 import { connectionKey, isOnEdge, serviceSubject, type ServiceEdge } from '../edge.ts';
 import { formatRoundedMs, message, type ResilienceMessage } from '../message.ts';
-import { raceKey } from '../claims/race.ts';
 import { FAULT_NAMES, type FaultName } from '../recording/events.ts';
 import { isInconclusive, type Cell, type Conditions, type Weakness } from '../claims/cell.ts';
 import type { Fix, Unconfirmed } from './fix.ts';
@@ -24,15 +21,7 @@ const [MIN_OUTAGE_RATIO, OUTAGE_MARGIN_MS] = [2 / 3, 3_000];
 export const requestsOf = ({ operations }: Cell): string[] =>
   operations.flatMap((one) => (one.from === OUTSIDE ? `${one.to} ${one.name}` : [])).toSorted();
 
-function conditionsOf(cell: Cell, { shownBy, proof }: Weakness): Conditions {
-  // Reports of earlier releases have the destinations only in the proof.
-  const destinations = proof?.destinations.map((one) => ({
-    request: proof.request,
-    name: placeKey(one),
-    amount: one.copies,
-  }));
-  return { requests: requestsOf(cell), ...(destinations && { destinations }), ...shownBy };
-}
+const conditionsOf = (cell: Cell, { shownBy }: Weakness): Conditions => ({ requests: requestsOf(cell), ...shownBy });
 
 export const cellsOf = (report: ResilienceReport, edge: ServiceEdge): Cell[] =>
   checksOf(report).flatMap((check) => (isOnEdge(check.edge, edge) ? check.cell : []));
@@ -47,13 +36,12 @@ export function whyNotFixed(
   kind: WeaknessKind,
   shownBy: Conditions,
 ): ResilienceMessage | null {
+  if (DATA_KINDS.some((one) => one === kind)) return message('resilience.unconfirmed.data');
   if (isInconclusive(cell)) return cell.said[0] ?? message('resilience.baseline.unclear');
   const requests = (shownBy.requests ?? []).filter((request) => !requestsOf(cell).includes(request));
   if (requests.length > 0) return message('resilience.unconfirmed.requests', { names: requests.join(', ') });
   const faults = (shownBy.earlierFaults ?? []).filter((fault) => !siblings.some((one) => one.fault === fault));
   if (faults.length > 0) return message('resilience.unconfirmed.faults', { names: faults.join(', ') });
-  const unguarded = (shownBy.storedOnce ?? []).filter((one) => !cell.storedOnce?.includes(one));
-  if (unguarded.length > 0) return message('resilience.unconfirmed.stored-once', { names: unguarded.join(', ') });
   const { connections = 0, outageMs = 0 } = cell.exposure ?? {};
   if (connections < Math.round(MIN_CONNECTIONS_RATIO * (shownBy.connections ?? 0)))
     return message('resilience.unconfirmed.connections', { now: connections, before: shownBy.connections ?? 0 });
@@ -63,30 +51,16 @@ export function whyNotFixed(
       now: formatRoundedMs(outageMs),
       before: formatRoundedMs(beforeMs),
     });
-  const { counted } = cell;
-  const { destinations } = shownBy;
-  const [changed] = changedDestinations(destinations ?? [], counted?.destinations ?? []);
-  if (counted && changed) return changed;
-  const marked = (shownBy.unmarked ?? []).filter((request) => counted?.marked?.includes(request));
-  if (marked.length > 0) return message('resilience.unconfirmed.marked', { names: marked.join(', ') });
-  // The places that showed a weak spot can show its fix, even if the audit cannot clear the whole connection.
-  if (destinations?.length ? counted?.cleared.includes(kind) : cell.held?.includes(kind)) return null;
+  if (cell.held?.includes(kind)) return null;
   const unseen = cell.unseen?.find((one) => one.kind === kind);
   return unseen?.reason ?? message(`resilience.unconfirmed.${cell.weaknesses.length > 0 ? 'hidden' : 'untested'}`);
 }
-
-const countedIn = ({ counted }: Cell, kind: WeaknessKind): ResilienceMessage | undefined =>
-  counted?.cleared.includes(kind)
-    ? message('resilience.audit.not-in', {
-        places: [...new Set(counted.destinations.map(({ name }) => name))].join(', '),
-      })
-    : undefined;
 
 export const fixOf = (edge: ServiceEdge, cell: Cell, kind: WeaknessKind): Fix => ({
   edge,
   fault: cell.fault,
   was: message(`resilience.kind.${kind}`),
-  now: cell.ruledOut?.[kind] ?? countedIn(cell, kind) ?? cell.said[0] ?? message('resilience.said.copes'),
+  now: cell.ruledOut?.[kind] ?? cell.said[0] ?? message('resilience.said.copes'),
 });
 
 /** Whether any fault shows this kind of weak spot on the connection or service. */
@@ -165,27 +139,50 @@ const retest = (before: Cell, now: Cell, siblings: readonly Cell[]) =>
     )
     .map((weakness) => ({
       weakness,
-      reason: whyNotFixed(now, siblings, weakness.kind, conditionsOf(before, weakness)),
+      // Earlier releases also found stale caches under traffic, as a `wrong-response`.
+      reason:
+        weakness.said.text === 'resilience.weak.wrong-response.stale'
+          ? message('resilience.unconfirmed.data')
+          : whyNotFixed(now, siblings, weakness.kind, conditionsOf(before, weakness)),
     }));
+
+const isOfEverything = ({ end, only = [], faults, sandbox }: ResilienceReport): boolean =>
+  end === 'complete' &&
+  only.length === 0 &&
+  FAULT_NAMES.every((fault) => [...faults, ...(sandbox?.faults ?? [])].includes(fault));
 
 /** Marks the cells of `next` with the weak spots of `previous` that are fixed, and with those that may not be. */
 export function withFixes(previous: ResilienceReport | null, next: ResilienceReport): ResilienceReport {
   const mark = (edge: ServiceEdge, cells: Cell[]): Cell[] =>
     cells.map((cell) => {
-      const earlier = previous?.project === next.project ? cellsOf(previous, edge) : [];
-      const results = earlier.flatMap((before) => (before.fault === cell.fault ? retest(before, cell, cells) : []));
+      const old = previous?.project === next.project ? cellsOf(previous, edge) : [];
+      const results = old.flatMap((before) => (before.fault === cell.fault ? retest(before, cell, cells) : []));
       const fixed = results.flatMap(({ weakness, reason }) => (reason === null ? weakness : []));
       const unconfirmed = results.flatMap(({ weakness: { kind }, reason }) =>
         reason === null ? [] : { kind, reason },
       );
-      return { ...cell, ...(fixed.length > 0 && { fixed }), ...(unconfirmed.length > 0 && { unconfirmed }) };
+      const weaknesses = cell.weaknesses.map((one) =>
+        previous?.project === next.project && isShown(previous, edge, one.kind)
+          ? { ...one, isKnown: true as const }
+          : one,
+      );
+      return {
+        ...cell,
+        weaknesses,
+        ...(fixed.length > 0 && { fixed }),
+        ...(unconfirmed.length > 0 && { unconfirmed }),
+      };
     });
   const known = previous?.project === next.project ? knownWrites(previous) : [];
   const writes = withRetests(known, next.writes ?? []);
+  // The weak spot of a route that no longer exists could never be fixed.
+  const earlier = stillOpen(known, writes).filter(
+    (old) => !isOfEverything(next) || writes.some(({ request }) => request === old.request),
+  );
   return {
     ...next,
     ...(next.writes && { writes }),
-    ...(next.sandbox && { sandbox: { ...next.sandbox, earlier: stillOpen(known, writes) } }),
+    ...(next.sandbox && { sandbox: { ...next.sandbox, earlier } }),
     rows: next.rows.map((row) => ({ ...row, cells: mark(row, row.cells) })),
     services: (next.services ?? []).map((row) => ({ ...row, cells: mark(serviceSubject(row.service), row.cells) })),
   };
@@ -221,11 +218,7 @@ const keptWarnings = (previous: ResilienceReport, next: ResilienceReport): Resil
  * shown to be fixed. A run of everything starts afresh.
  */
 export function mergeReports(previous: ResilienceReport | null, next: ResilienceReport): ResilienceReport {
-  const isComplete =
-    next.end === 'complete' &&
-    (next.only ?? []).length === 0 &&
-    FAULT_NAMES.every((fault) => [...next.faults, ...(next.sandbox?.faults ?? [])].includes(fault));
-  if (previous?.project !== next.project || isComplete) return next;
+  if (previous?.project !== next.project || isOfEverything(next)) return next;
   const merge = <Row extends { cells: Cell[] }>(old: Row[], fresh: Row[], keyOf: (row: Row) => string): Row[] =>
     [...new Map([...old, ...fresh].map((row) => [keyOf(row), row])).values()].map((row) => {
       const [before, now] = [old, fresh].map((rows) => rows.find((other) => keyOf(other) === keyOf(row)));

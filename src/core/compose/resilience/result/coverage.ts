@@ -2,7 +2,8 @@
 import { OUTSIDE } from '../../../shared/services/traffic.ts';
 import { LONG_OUTAGE_MS } from '../claims/exposure.ts';
 import { edgeText, HOST, isOnEdge, isService, type ServiceEdge } from '../edge.ts';
-import type { WriteCell } from '../experiments/write-row.ts';
+import { hasVerdict, type WriteCell } from '../experiments/model/write-row.ts';
+import { isStoredCount } from '../legacy/migrate-recording.ts';
 import { formatRoundedMs, message, type ResilienceMessage } from '../message.ts';
 import { CONNECTION_FAULTS, type AnyFault, type FaultName } from '../recording/events.ts';
 import { WRITE_FAULTS } from '../recording/experiment-events.ts';
@@ -12,6 +13,7 @@ import { checksOf, connectionFaultsOf, faultsOf, weaknessesOf, type ResilienceRe
 import { writeFindingsOf } from './write-findings.ts';
 import type { Untested } from '../planning/plan.ts';
 import { englishText, joinMessages } from '../texts/texts.ts';
+import type { Finding } from './finding.ts';
 
 /**
  * How many checks the report covers. `checks` is the total: one for each known connection or caller, and each fault
@@ -82,17 +84,39 @@ const writeChecksOf = ({ writes = [] }: ResilienceReport): WriteCell[] =>
 /** As in "13 of 14 writes tested on a copy of gitea". Outages alone test no write by itself. */
 function writesTested({ writes, project, sandbox }: ResilienceReport): ResilienceMessage[] {
   if (sandbox?.faults.length === 0) return [];
-  const tested = writes?.filter(({ cells }) => cells.some(({ state }) => state === 'fine' || state === 'weak')).length;
-  return writes ? [message('resilience.write.headline', { tested: tested ?? 0, count: writes.length, project })] : [];
+  const tested = writes?.filter(({ cells }) => cells.some(hasVerdict)).length;
+  return [
+    ...(writes ? [message('resilience.write.headline', { tested: tested ?? 0, count: writes.length, project })] : []),
+    ...(sandbox?.shard ? [message('resilience.write.shard', sandbox.shard)] : []),
+  ];
 }
 
 type TranslateMessage = (said: ResilienceMessage) => string;
 
 /** Counts the findings, as in "2 weak spots, 1 to review; 7 checks ran, 1 of them inconclusive; 8 left out". */
-export const headlineOf = (report: ResilienceReport, translate: TranslateMessage = englishText): string =>
-  joinMessages(headlineParts(report), translate);
+export const headlineOf = (
+  report: ResilienceReport,
+  translate: TranslateMessage = englishText,
+  open?: number,
+): string => joinMessages(headlineParts(report, open), translate);
 
-export function headlineParts(report: ResilienceReport): ResilienceMessage[] {
+/** The counts of a migrated recording have no verdict, so its headline must not stand for them. `open` counts the findings of earlier runs. */
+export function headlineParts(report: ResilienceReport, open = untestedFindingsOf(report).length): ResilienceMessage[] {
+  const count = report.notes.filter(isStoredCount).length;
+  return [
+    ...(open === 0 ? [] : [message('resilience.headline.open', { count: open })]),
+    ...verdictParts(report, open > 0),
+    ...(count === 0 ? [] : [message('resilience.counted.headline', { count })]),
+  ];
+}
+
+/** The findings of earlier runs that this one neither shows again nor shows to be fixed. */
+export function untestedFindingsOf({ writes, sandbox }: ResilienceReport): Finding[] {
+  const shown = new Set(writeFindingsOf(writes).map(({ key }) => key));
+  return writeFindingsOf(sandbox?.earlier).filter(({ key }) => !shown.has(key));
+}
+
+function verdictParts(report: ResilienceReport, hasOpen: boolean): ResilienceMessage[] {
   const { checks, judged, skipped } = coverageOf(report);
   const [causes, ran, planned] = [
     [...writeFindingsOf(report.writes), ...causesOf(report)],
@@ -102,10 +126,14 @@ export function headlineParts(report: ResilienceReport): ResilienceMessage[] {
   const writes = writesTested(report);
   if (judged === 0 && writes.length > 0) return writes;
   if (judged === 0) return [message('resilience.summary.nothing', { checks: planned || checks })];
-  const review = causes.filter(({ isToReview }) => isToReview).length;
-  const count = causes.length - review;
+  const count = causes.filter(({ isToReview }) => !isToReview).length;
+  const reviewed = (report.writes ?? []).filter(({ cells }) => cells.some(({ state }) => state === 'review'));
+  const review = causes.length - count + reviewed.length;
   return [
-    message(`resilience.headline.${count === 0 && review > 0 ? 'review' : 'found'}`, { count, review }),
+    message(
+      `resilience.headline.${count > 0 ? 'found' : causes.length > 0 ? 'review' : hasOpen ? 'no-other' : 'found'}`,
+      { count, review },
+    ),
     ...writes,
     message('resilience.headline.ran', {
       ran,
@@ -134,7 +162,9 @@ function gapsOf(report: ResilienceReport, translate: TranslateMessage): { text: 
     const names = [...new Set(edges.flatMap(({ from, to }) => [from, to]))].toSorted().join(', ');
     return translate(message('resilience.summary.links', { count: edges.length, names }));
   };
-  const lists = { silent: report.silent ?? [], faults: coverageOf(report).skippedFaults };
+  // The traffic that a stopped run has not reached leaves no trace of its faults.
+  const skipped = report.end === 'stopped' && report.sandbox && report.faults.length === 0 ? 'unreached' : 'faults';
+  const lists = { silent: report.silent ?? [], [skipped]: coverageOf(report).skippedFaults };
   return [
     ...[...Map.groupBy(report.untested ?? [], ({ reason }) => reason)].map(([reason, edges]) => ({
       text: `${listOf(edges)} (${translate(message(`resilience.untested.${reason}`))})`,

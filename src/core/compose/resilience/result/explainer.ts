@@ -1,98 +1,81 @@
 /** Adds to each weak spot its circumstances: the call that was cut, and what was logged. It changes no verdict. Pure. */
-import type { Proof } from '../audit/proof.ts';
 import type { Weakness } from '../claims/cell.ts';
 import type { Attempt } from '../claims/verdict.ts';
 import type { CheckFacts } from '../facts/check-facts.ts';
 import type { Circumstances, LogLine } from '../logs/circumstances.ts';
-import { blameCuts, positionsOf } from '../logs/cut-points.ts';
+import { blameCuts, positionsOf, type Position } from '../logs/cut-points.ts';
 import { LogIndex, logLineOf, type Logged, type LogQuery } from '../logs/log-index.ts';
 import type { RecordedEvent } from '../recording/events.ts';
 import { startedIn, type TimeRange } from '../recording/timeline.ts';
 import type { WeaknessKind } from '../weakness-kind.ts';
-import { needsNoFault } from './causes.ts';
-import { isWrittenInRequest, LATELY_MS, trafficOfCheck, type CheckTraffic } from './check-traffic.ts';
+import { LATELY_MS, trafficOfCheck, type CheckTraffic } from './check-traffic.ts';
 import { serviceOf } from './report.ts';
-import { copiesOf, LOG_LAG_MS, OVERLAPS_MAX, overlapsOf, stripOf, wrongAmong, type Copy } from './write-strip.ts';
 
 export type Explain = (attempt: Attempt) => Attempt;
 
 /** The cause of an exit is most likely in this time before it. A busy runtime reports the exit later. */
 const BEFORE_EXIT_MS = 3_000;
+/** The runtime timestamps a line up to this long after it was written. */
+const LOG_LAG_MS = 50;
+/** Among more than this many other requests in flight, time does not tell whose a call is. */
+const OVERLAPS_MAX = 1;
 const CUT_POINTS_MAX = 50;
 const LASTING = new Set<WeaknessKind>(['no-recovery', 'pool-leak', 'fails-at-start']);
 const EXITS = new Set<WeaknessKind>(['caller-ends', 'crashes', 'fails-at-start']);
 
+/** One copy of a request: its calls, and the period in which log lines belong to it. */
+type Copy = { range: TimeRange; positions: Position[] };
 /** The copies of a request that met the fault, and those of them that show the weak spot. */
 type Sample = { all: Copy[]; wrong: Copy[] };
 
 export class Explainer {
   readonly #logs = new LogIndex();
-  readonly #writes: TimeRange[] = [];
-  #writers: number[] = [];
   #runStartMs = 0;
 
   add(event: RecordedEvent): void {
     if (event.type === 'logged') this.#logs.add(event);
-    else if (event.type === 'write') this.#writes.push({ startMs: event.startMs, endMs: event.atMs });
-    else if (event.type === 'audit') this.#writers = event.requests.map(({ own }) => own);
     else if (event.type === 'began') this.#runStartMs = event.atMs;
   }
 
   /** Call this when the check ends. The result also sees the log lines that are recorded later. */
   forCheck(facts: CheckFacts): Explain {
-    const check = trafficOfCheck(facts, this.#writers);
+    const check = trafficOfCheck(facts);
     return ({ cell, ...attempt }) => {
-      const weaknesses = cell.weaknesses.map((one) =>
-        needsNoFault(one) ? one : { ...one, circumstances: this.#circumstances(check, one) },
-      );
-      const proven =
-        check.fault === 'cut' ? weaknesses.flatMap(({ kind, proof }) => (proof ? { kind, proof } : [])) : [];
-      const logOf = ({ range }: Copy): LogLine[] =>
-        this.#lines(check, this.#logs.select({ services: [check.edge.from], range, wrong: [range] }));
-      const strips = [...Map.groupBy(proven, ({ proof }) => proof.request).values()].flatMap(
-        (group) => stripOf(check, group, this.#writes, logOf) ?? [],
-      );
-      return { ...attempt, cell: { ...cell, weaknesses, ...(strips.length > 0 && { strips }) } };
+      const weaknesses = cell.weaknesses.map((one) => ({ ...one, circumstances: this.#circumstances(check, one) }));
+      return { ...attempt, cell: { ...cell, weaknesses } };
     };
   }
 
   #circumstances(check: CheckTraffic, weakness: Weakness): Circumstances {
-    const [{ kind, proof }, { edge, worker, downstream }] = [weakness, check];
-    const sample = proof ? this.#writesOf(check, proof) : requestsOf(check, weakness);
+    const [{ kind }, { edge }] = [weakness, check];
+    const sample = requestsOf(check, weakness);
     const service = serviceOf({ ...weakness, edge });
     const query = { services: [service], ...periodsOf(check, weakness, sample) };
     const shutdown =
       kind === 'ignores-stop'
         ? this.#logs.during(edge.from, query.range).find(({ pattern }) => pattern.isShutdown)
         : undefined;
-    const own = this.#logs.select(query);
-    // A write can also be lost further on, as by a job that does not find its row.
-    const others = proof && own.length === 0 ? this.#logs.select({ ...query, services: downstream }) : [];
-    const lines = [shutdown ?? [], own, others.filter(({ pattern }) => pattern.level === 'error')].flat();
+    const lines = [shutdown ?? [], this.#logs.select(query)].flat();
     const cuts = blameCuts(sample.all, sample.wrong).slice(0, CUT_POINTS_MAX);
     const codes = LASTING.has(kind) ? check.codes.lately : check.codes.all;
-    const split = proof && splitOf(check, proof);
     return {
       ...((lines.length > 0 || this.#logs.wasRead(service, query.range)) && { log: this.#lines(check, lines) }),
       ...(codes.length > 0 && { codes }),
       ...(cuts.length > 0 && { cuts: cuts.map(({ point }) => point) }),
       ...(kind === 'no-recovery' && check.isReconnected && { isReconnected: true }),
-      ...(proof && worker && { worker }),
-      ...(split && { split }),
       ...(kind === 'ignores-stop' && check.hasInit && { hasInit: true }),
       ...(shutdown && { beganToStop: true }),
     };
-  }
-
-  #writesOf(check: CheckTraffic, proof: Proof): Sample {
-    const all = copiesOf(check, proof, this.#writes);
-    return { all, wrong: wrongAmong(all, proof) };
   }
 
   #lines({ during }: CheckTraffic, logged: readonly Logged[]): LogLine[] {
     return [...new Set(logged)].map((line) => logLineOf(line, this.#runStartMs, during.startMs));
   }
 }
+
+/** How many of `all` were in flight together with this one of them. */
+const overlapsOf = ({ startMs, endMs }: TimeRange, all: readonly TimeRange[]): number =>
+  all.filter((one) => one.startMs < endMs && one.endMs > startMs).length - 1;
 
 /** For a misleading status, the requests that got it. Other weak spots are no property of single requests. */
 function requestsOf({ requests, calls, endMs: checkEndMs }: CheckTraffic, { kind, evidence }: Weakness): Sample {
@@ -109,12 +92,8 @@ function requestsOf({ requests, calls, endMs: checkEndMs }: CheckTraffic, { kind
 }
 
 /** Where in time the lines that explain the weak spot are. */
-function periodsOf(
-  check: CheckTraffic,
-  { kind, proof, evidence }: Weakness,
-  sample: Sample,
-): Omit<LogQuery, 'services'> {
-  const { fault, during, beganMs, signalMs, exitMs, worker } = check;
+function periodsOf(check: CheckTraffic, { kind, evidence }: Weakness, sample: Sample): Omit<LogQuery, 'services'> {
+  const { fault, during, beganMs, signalMs, exitMs } = check;
   // An exit or a repair may follow the end of the check. Under `start`, the first exit is the requested one.
   const endMs = Math.max(check.endMs, during.startMs + (evidence?.watchedMs ?? 0));
   const crash = evidence?.steps.filter(({ type }) => type === 'exit')[fault === 'start' ? 1 : 0];
@@ -132,33 +111,12 @@ function periodsOf(
   const range = { startMs: Math.min(during.startMs, signalMs ?? beganMs), endMs };
   if (LASTING.has(kind)) return { range, wrong: [{ startMs: endMs - LATELY_MS, endMs }], prefersLast: true };
   // What follows the exit is the next start.
-  if (fault === 'stop' || fault === 'kill') return between(signalMs ?? during.startMs, exitMs ?? endMs);
-  if (sample.wrong.length === 0) return between(range.startMs, proof ? endMs : during.endMs);
+  if (fault === 'stop') return between(signalMs ?? during.startMs, exitMs ?? endMs);
+  if (sample.wrong.length === 0) return between(range.startMs, during.endMs);
   return {
     range,
     wrong: sample.wrong.map((copy) => copy.range),
     right: sample.all.flatMap((copy) => (sample.wrong.includes(copy) ? [] : copy.range)),
-    // A job may run long after its write.
-    isStrict: fault === 'cut' && worker === undefined,
-  };
-}
-
-function splitOf(check: CheckTraffic, { destinations, writes, totals }: Proof): Circumstances['split'] {
-  // One write stands for all. Others may lack what this one has.
-  const wrong = writes.find(({ steps, stored }) => steps !== undefined && stored.some((count) => count > 0));
-  const most = Math.max(...totals.flatMap(({ stored, acknowledged }) => [stored, acknowledged]));
-  const lacking = [
-    ...destinations.filter(({ copies }, index) => (wrong?.stored[index] ?? copies) < copies),
-    ...(writes.every(({ steps }) => steps === undefined) ? totals.filter(({ stored }) => stored < most) : []),
-  ];
-  const intact = [...destinations, ...totals].filter((place) => !lacking.includes(place));
-  const kept = intact.find(({ store }) => store === lacking[0]?.store) ?? intact[0];
-  if (kept === undefined || lacking.length === 0) return undefined;
-  return {
-    missing: lacking.map(({ name }) => name).join(', '),
-    kept: kept.name,
-    isOneStore: [kept, ...lacking].every(
-      ({ store, name }) => store === kept.store && isWrittenInRequest(check, store, name),
-    ),
+    isStrict: fault === 'cut',
   };
 }

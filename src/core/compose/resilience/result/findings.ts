@@ -27,6 +27,7 @@ export const findingsOf = (report: ResilienceReport): Finding[] => [
 export const trafficFindingsOf = (report: ResilienceReport, only?: readonly ReportedWeakness[]): Finding[] =>
   causesOf(report, only).map(({ sightings, ...cause }) => ({
     ...cause,
+    isKnown: sightings.some(({ isKnown }) => isKnown),
     title: message(`resilience.title.${cause.kind}`),
     seen: seenIn(cause.weaknesses, sightings),
     when: whenOf(report, sightings),

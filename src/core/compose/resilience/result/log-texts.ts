@@ -1,5 +1,5 @@
-import { valueIdsIn } from '../experiments/difference-rows.ts';
-import { valueKey } from '../experiments/write-row.ts';
+import { valueIdsIn } from '../experiments/report/difference-rows.ts';
+import { valueKey } from '../experiments/model/write-row.ts';
 import { checksOf, type ResilienceReport } from './report.ts';
 import { knownWrites } from './write-retest.ts';
 

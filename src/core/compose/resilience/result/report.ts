@@ -1,12 +1,11 @@
 /** A resilience report, as it is displayed, stored and printed as JSON. */
 import type { TapProtocol } from '#protocol/tap.ts';
 import type { IdentifiedCaller } from '../advice/settings.ts';
-import type { AuditSummary } from '../audit/summary.ts';
 import type { WeaknessKind } from '../weakness-kind.ts';
-import { raceKey } from '../claims/race.ts';
+import { raceKey } from '../legacy/stored-results.ts';
 import { WEAKNESS_KINDS } from '../claims/claims.ts';
 import { connectionKey, edgeOf, serviceSubject, type ServiceEdge } from '../edge.ts';
-import type { SandboxSummary, WriteRow } from '../experiments/write-row.ts';
+import type { SandboxSummary, WriteRow } from '../experiments/model/write-row.ts';
 import { isEvaluated, isFailing, namesOf, type OperationResult } from '../facts/operations.ts';
 import type { RequestCheck } from '../facts/preflight.ts';
 import type { TrafficPattern } from '../facts/traffic-pattern.ts';
@@ -34,16 +33,16 @@ export type ConnectionRow = ServiceEdge & {
   cells: Cell[];
 };
 
-/** A service that calls others, with the checks of its own stop and start. `isKilled`: `kill` applies to it too. */
+/** A service that calls others, with the checks of its own stop and start. `isKilled`: an earlier release also killed it. */
 type ServiceRow = { service: string; isKilled?: true; cells: Cell[] };
 
-/** The columns of the connections' table. `twice` applies only to the connections of audited writes. */
+/** The columns of the connections' table. Reports of earlier releases may add `twice`. */
 export const connectionFaultsOf = (rows: readonly ConnectionRow[]): FaultName[] => [
   ...new Set([...CONNECTION_FAULTS, ...rows.flatMap(({ faults = [] }) => faults)]),
 ];
 
 export const faultsOf = ({ isKilled }: Pick<ServiceRow, 'isKilled'>): FaultName[] =>
-  SERVICE_FAULTS.filter((fault) => fault !== 'kill' || isKilled);
+  isKilled ? [...SERVICE_FAULTS, 'kill'] : [...SERVICE_FAULTS];
 
 /** The result of a resilience run. Fields are optional if reports stored by earlier releases lack them. */
 export type ResilienceReport = {
@@ -80,13 +79,16 @@ export type ResilienceReport = {
    * spot.
    */
   callers?: IdentifiedCaller[];
-  /** Set if the user's requests write. */
-  audit?: AuditSummary;
+  /** Only in reports of earlier releases: where the writes were counted. It is printed as JSON, and `notes` describe it. */
+  audit?: unknown;
   /** Set if the run tested a disposable copy. `writes` then has every write that was seen. */
   sandbox?: SandboxSummary;
   writes?: WriteRow[];
   notes: ResilienceMessage[];
 };
+
+/** Whether a note says that no check has compared what the writes stored. */
+export const isDataUntested = ({ text }: ResilienceMessage): boolean => text === 'resilience.note.data-untested';
 
 type Checked = Pick<ResilienceReport, 'rows' | 'services' | 'callers' | 'untested'>;
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { WriteRow } from '../experiments/write-row.ts';
+import type { WriteRow } from '../experiments/model/write-row.ts';
 import type { ReportedWeakness } from './report.ts';
 import { isShownByExperiments } from './shown-by-experiments.ts';
 

@@ -1,6 +1,6 @@
-/** A sandbox's experiments show a write's defect more precisely than the counts under traffic, so it is listed only once. Pure. */
+/** Earlier releases also counted writes under traffic. In their reports, a defect that experiments show is listed only once. Pure. */
 import { isService } from '../edge.ts';
-import { familyOf, type WriteRow, type WriteWeakness } from '../experiments/write-row.ts';
+import { familyOf, type WriteRow, type WriteWeakness } from '../experiments/model/write-row.ts';
 import type { ReportedWeakness } from './report.ts';
 
 /** The audit names a request by its method and path alone. */

@@ -1,16 +1,23 @@
 /** Groups the weak spots of a sandbox's writes by their cause. Pure. */
 import { edgeText } from '../edge.ts';
-import { columnOf } from '../experiments/differences.ts';
-import { placeOf, tableOf } from '../experiments/encode.ts';
-import { isSurplus } from '../experiments/judge.ts';
-import { endsTransaction } from '../experiments/points.ts';
-import { listOf } from '../experiments/write-results.ts';
-import { familyOf, isSameCause, withoutNumber, type WriteRow, type WriteWeakness } from '../experiments/write-row.ts';
-import { message } from '../message.ts';
+import { columnOf, isSurplus } from '../experiments/model/differences.ts';
+import { placeOf, tableOf } from '../experiments/model/places.ts';
+import { endsTransaction, isInProcess } from '../experiments/model/calls.ts';
+import { listOf } from '../experiments/model/names.ts';
+import {
+  familyOf,
+  isSameCause,
+  withoutNumber,
+  type WriteRow,
+  type WriteWeakness,
+} from '../experiments/model/write-row.ts';
+import { message, type ResilienceMessage } from '../message.ts';
 import { WRITE_FAULTS, type WriteFault } from '../recording/experiment-events.ts';
 import type { Finding } from './finding.ts';
+import { harmOf, harmRankOf } from '../experiments/report/harm.ts';
 
-type Sighting = WriteWeakness & { fault: WriteFault };
+/** `own` is the weak spot as its cell has it, which may be only a part of the one that describes it. */
+type Sighting = WriteWeakness & { fault: WriteFault; own: WriteWeakness };
 
 const [REQUESTS_NAMED_MAX, WHENS_MAX] = [6, 3];
 
@@ -21,10 +28,16 @@ const rankOf = ({ kind, isShared, loser }: WriteWeakness): number =>
 const advises = ({ remedy }: Sighting, ...names: string[]): boolean =>
   names.some((name) => remedy.text === `resilience.write.fix.${name}`);
 
-/** MongoDB has no locking read. Only its commands are spelled like this. */
-const locksDocument = (one: Sighting): boolean =>
-  advises(one, 'count', 'update', 'apart', 'pair', 'orphan') &&
-  /^(?:insert|update|delete|findAndModify|bulkWrite|commitTransaction)\b/.test(String(one.when.values?.['command']));
+/** MongoDB and SQLite have no locking read. Only MongoDB's commands are spelled like this. */
+function otherLockOf(one: Sighting): ResilienceMessage[] {
+  const isToMongo = /^(?:insert|update|delete|findAndModify|bulkWrite|commitTransaction)\b/.test(
+    String(one.when.values?.['command']),
+  );
+  const lock = isInProcess(one.edge) ? 'sqlite' : isToMongo && 'document';
+  return lock && advises(one, 'count', 'update', 'apart', 'pair', 'orphan')
+    ? [message(`resilience.write.fix.${lock}-lock`)]
+    : [];
+}
 
 const waiterOf = ({ requests, trigger }: Sighting): string | undefined =>
   requests.at(trigger === 'stale-edit' ? -1 : 0);
@@ -178,10 +191,13 @@ const startsAgain = (request: Sighting, job: Sighting): boolean =>
 /** The weak spots of each finding. */
 export function groupedByCause(rows: readonly WriteRow[]): [Sighting, ...Sighting[]][] {
   const sightings = rows
-    .flatMap(({ cells }) => cells.flatMap(({ fault, weaknesses }) => weaknesses.map((one) => ({ ...one, fault }))))
+    .flatMap(({ cells }) =>
+      cells.flatMap(({ fault, weaknesses }) => weaknesses.map((one) => ({ ...one, fault, own: one }))),
+    )
     .map((one, _, all) => ({
       ...(all.find((other) => isPartOf(one, other, all) || startsAgain(one, other)) ?? one),
       fault: one.fault,
+      own: one.own,
     }))
     .toSorted((a, b) => rankOf(a) - rankOf(b));
   const causes: [Sighting, ...Sighting[]][] = [];
@@ -191,6 +207,12 @@ export function groupedByCause(rows: readonly WriteRow[]): [Sighting, ...Sightin
     else cause.push(sighting);
   }
   return causes;
+}
+
+/** That of the weak spot which describes the finding, after that of a worse one. */
+function harmsIn([first, ...others]: readonly [Sighting, ...Sighting[]]): ResilienceMessage[] {
+  const worse = others.find((one) => !one.isShared && harmRankOf(one.differences) < harmRankOf(first.differences));
+  return [worse, first].flatMap((one) => (one && harmOf(one)) ?? []);
 }
 
 export function writeFindingsOf(rows: readonly WriteRow[] = []): Finding[] {
@@ -214,15 +236,26 @@ export function writeFindingsOf(rows: readonly WriteRow[] = []): Finding[] {
       kind,
       title: message(`resilience.title.${kind}`),
       isToReview: false,
+      isKnown: group.some(({ isKnown }) => isKnown),
       weaknesses: [],
-      writes: { requests: all, faults, edge, places, differences, runMs, isShared: isShared === true },
+      writes: {
+        requests: all,
+        faults,
+        edge,
+        places,
+        differences,
+        runMs,
+        isShared: isShared === true,
+        harm: harmsIn(group),
+        order: group[0].order ?? [],
+      },
       seen: [said, setup, unusual, pair?.said, others.length > 0 && also].flatMap((one) => one || []),
       when: [...Map.groupBy(group, (one) => edgeText(one.edge)).values()]
         .slice(0, WHENS_MAX)
         .flatMap(([one]) => one?.when ?? []),
       log,
       logNotes: [],
-      fix: [remedy, ...(locksDocument(group[0]) ? [message('resilience.write.fix.document-lock')] : [])],
+      fix: [remedy, ...otherLockOf(group[0])],
       settings: [],
       moreSettings: [],
       strips: [],

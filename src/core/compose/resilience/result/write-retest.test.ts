@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { compareWrites, writeEntriesOf } from '../baseline/write-entries.ts';
 import { at, call, Notes, updated } from '../experiments/experiments.testing.ts';
-import { writeRowsOf } from '../experiments/write-results.ts';
-import type { WriteRow, WriteWeakness } from '../experiments/write-row.ts';
+import { writeRowsOf } from '../experiments/report/write-results.ts';
+import type { WriteRow, WriteWeakness } from '../experiments/model/write-row.ts';
 import { message } from '../message.ts';
 import type { Setup } from '../recording/experiment-events.ts';
 import type { ResilienceReport } from './report.ts';

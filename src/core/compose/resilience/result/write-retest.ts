@@ -9,7 +9,7 @@ import {
   type Conditions,
   type WriteCell,
   type WriteRow,
-} from '../experiments/write-row.ts';
+} from '../experiments/model/write-row.ts';
 import { message, type ResilienceMessage } from '../message.ts';
 import type { Fix, Unconfirmed } from './fix.ts';
 import type { ResilienceReport } from './report.ts';
@@ -89,7 +89,14 @@ function lostNamesakeOf(
   return lost && message('resilience.write.unconfirmed.places', { names: lost.request });
 }
 
-/** Marks the cells with the earlier weak spots that they no longer show. */
+/** The race of a write with itself and its race with another write can be fixed apart. A baseline names only two different requests. */
+function isSameSpot(a: Earlier, b: Earlier): boolean {
+  const racersOf = ({ requests = [] }: Earlier): string =>
+    requests.length > 1 ? String(requests.map(withoutNumber).toSorted()) : '';
+  return isStillCause(a, b) && (a.kind !== 'race' || racersOf(a) === racersOf(b));
+}
+
+/** Marks the cells with the earlier weak spots that they no longer show, and those that are still there. */
 export const withRetests = (earlier: readonly EarlierWrite[], rows: readonly WriteRow[]): WriteRow[] =>
   rows.map((row) => {
     const shown = [...weaknessesOf([row], row.request), ...newInNamesakes(earlier, rows, row)];
@@ -97,20 +104,25 @@ export const withRetests = (earlier: readonly EarlierWrite[], rows: readonly Wri
     // The last run's row may already be that of the other write.
     const changes = earlier.flatMap((one) => (weaknessesOf([one], row.request).length > 0 ? one.changes : []));
     const cells = row.cells.map((cell) => {
+      const known = before.flatMap(({ weaknesses }) => weaknesses);
+      const weaknesses = cell.weaknesses.map((one) =>
+        known.some((old) => isSameSpot(old, one)) ? { ...one, isKnown: true as const } : one,
+      );
+      // A new weak spot may be what the fix has made of the old one.
+      const hidden = weaknesses.some(({ isKnown }) => !isKnown) ? message('resilience.unconfirmed.hidden') : cell.doubt;
       const retested = before
-        .flatMap(({ fault, weaknesses }) => (fault === cell.fault ? weaknesses : []))
-        .filter((cause) => !lacksPartner(rows, cause) && !shown.some((one) => isStillCause(cause, one)))
+        .flatMap((one) => (one.fault === cell.fault ? one.weaknesses : []))
+        .filter((cause) => !lacksPartner(rows, cause) && !shown.some((one) => isSameSpot(cause, one)))
         .map((cause) => {
           const { kind, places } = cause;
           const reason =
-            cell.state === 'weak'
-              ? message('resilience.unconfirmed.hidden')
-              : (lostNamesakeOf(earlier, rows, row) ??
-                whyNotFixed(row, cell, cause, changes) ??
-                missingConditionOf(row.request, cell, cause));
+            hidden ??
+            lostNamesakeOf(earlier, rows, row) ??
+            whyNotFixed(row, cell, cause, changes) ??
+            missingConditionOf(row.request, cell, cause);
           return { kind, places, ...(reason && { reason }) };
         });
-      return retested.length === 0 ? cell : { ...cell, retested };
+      return { ...cell, weaknesses, ...(retested.length > 0 && { retested }) };
     });
     return { ...row, cells };
   });
@@ -136,7 +148,7 @@ export const stillOpen = (earlier: readonly WriteRow[], rows: readonly WriteRow[
 
 export function retestedWrites(rows: readonly WriteRow[] = []): { fixed: Fix[]; unconfirmed: Unconfirmed[] } {
   const all = rows.flatMap(({ request, cells }) =>
-    cells.flatMap(({ fault, said: [now = message('resilience.said.copes')], retested = [] }) =>
+    cells.flatMap(({ fault, said: [now = message('resilience.write.other-stays')], retested = [] }) =>
       [...Map.groupBy(retested, ({ kind }) => kind)].map(([kind, same]) => ({
         check: { edge: serviceSubject(request), fault, was: message(`resilience.kind.${kind}`) },
         reason: same.find(({ reason }) => reason)?.reason,

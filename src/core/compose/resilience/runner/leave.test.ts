@@ -8,7 +8,7 @@ import type { Input } from './runner.ts';
 /** Adds the inputs once the database has restarted at a new address. */
 function endedBy(inputsAt: (atMs: number) => Input[]) {
   let endMs = Infinity;
-  const model = { ...shop({ write: { stores: { table: 'orders' } } })(CALM), audit: { isMarked: true } };
+  const model = { ...shop()(CALM), sendsWrites: true };
   const { events, world } = simulate(model, {
     faults: ['restarted'],
     intercept(inputs, { clock }, { assessment }) {

@@ -16,7 +16,6 @@ import {
   type Scope,
 } from './repair.ts';
 import type { Procedure, Run } from './run.ts';
-import { isOnlyTwice, reportExits } from './twice.ts';
 
 type Ending = {
   addresses: Addresses;
@@ -32,15 +31,13 @@ export function* leave(run: Run, normal: Normal, ending: Ending): Procedure<bool
   const { addresses, isTemporary, calmMs, unrepaired } = ending;
   [run.step, run.restarter] = ['restoring', null];
   run.start({ type: 'hurry', requests: [] });
-  run.start({ type: 'send-singly', gapMs: null });
   // Heal before and after the effects in flight: a restart may wait for a health check that a fault fails, and an
   // injection may end after the first healing.
   yield* run.perform({ type: 'heal', trial: null });
   yield* awaitEffects(run);
   yield* run.perform({ type: 'heal', trial: null });
   if (isTemporary) return null;
-  if (isOnlyTwice(run)) return reportExits(run, normal.range.endMs);
-  const { writers } = run.assessment.audit;
+  const { writers } = run.assessment;
   if (writers.length > 0) yield* run.perform({ type: 'send-writes', requests: writers });
   const moved = (): string[] => [...addresses.keys()].filter((service) => hasMoved(run, addresses, service));
   // Both drop a job before its second restart, which would have restored the address.

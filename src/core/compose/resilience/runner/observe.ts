@@ -12,7 +12,6 @@ import { MAX_FAILURE_RATIO } from '../planning/plan.ts';
 import { buildReport } from '../result/build-report.ts';
 import { awaitAccepted } from './rate-limit.ts';
 import type { Procedure, Run } from './run.ts';
-import { isOnlyTwice, observeWrites } from './twice.ts';
 
 /** Minimum length of the initial observation, which discovers the connections. */
 const OBSERVED_MS = 10_000;
@@ -29,10 +28,9 @@ const callsIn = (timeline: Timeline, range: TimeRange): Call[] =>
 
 /** Records the period of normal operation. Throws `project-unwell` if containers keep exiting. */
 export function* observe(run: Run): Procedure {
-  if (isOnlyTwice(run)) return yield* observeWrites(run);
   const { timeline } = run;
   let beganMs = run.nowMs;
-  run.start({ type: 'send-writes', requests: run.assessment.audit.writers });
+  run.start({ type: 'send-writes', requests: run.assessment.writers });
   for (; ; yield* run.wait(OBSERVED_MS / 4)) {
     beganMs = yield* awaitAccepted(run, beganMs, OBSERVED_MS);
     const recent = { startMs: run.nowMs - OBSERVED_MS, endMs: run.nowMs };

@@ -1,107 +1,46 @@
-/** The order of a run with an audited write, and what it shows meanwhile. */
-import { describe, expect, test } from 'vitest';
-import { FAULT_NAMES, type FaultName } from '../recording/events.ts';
-import { coverageOf } from '../result/coverage.ts';
-import { weaknessesOf } from '../result/report.ts';
-import { kindsIn } from '../simulator/cases.testing.ts';
-import type { ProjectModel, QueueConsumer, Step } from '../simulator/model.testing.ts';
-import { simulate } from '../simulator/simulate.testing.ts';
-import { englishText } from '../texts/texts.ts';
-import type { ResilienceProgress } from './progress.ts';
+/** What a run says while it waits. */
+import { expect, test } from 'vitest';
+import { CALM, shop } from '../simulator/cases.testing.ts';
+import type { ProjectModel } from '../simulator/model.testing.ts';
+import { simulate, type SimulationOptions } from '../simulator/simulate.testing.ts';
+import { joinMessages } from '../texts/texts.ts';
 
-const insert = (table: string): Step => ({
-  to: 'db',
-  command: `INSERT ${table}`,
-  timeoutMs: 1_000,
-  stores: { table, isUnique: true },
-});
-
-function run(consumer: Partial<QueueConsumer>, faults: readonly FaultName[], only: string[] = []) {
-  const model: ProjectModel = {
-    services: {
-      api: { routes: { 'POST /orders': [insert('mail')] } },
-      worker: { consumer: { to: 'db', queue: 'mail', steps: [insert('receipts')], ...consumer } },
-      db: { protocol: 'postgres' },
-    },
-    requests: [{ to: 'api', command: 'POST /orders', everyMs: 300 }],
-    audit: { isMarked: true },
-  };
-  const shown = new Map<string, ResilienceProgress>();
+/** `waits` has each wait that the progress showed, and when. */
+function run(model: ProjectModel, { intercept = (inputs) => inputs, ...options }: SimulationOptions = {}) {
+  const waits: { text: string; atMs: number }[] = [];
+  let version = '';
   const simulation = simulate(model, {
-    faults,
-    only,
-    intercept(inputs, _, runner) {
-      if (runner.assessment.trialCount > 0 && !shown.has(runner.version)) shown.set(runner.version, runner.progress());
-      return inputs;
+    ...options,
+    intercept(inputs, world, runner) {
+      for (const { overdue, waitsFor } of runner.version === version ? [] : (runner.progress().waits ?? []))
+        waits.push({ text: joinMessages([overdue ?? [], waitsFor].flat()), atMs: world.clock.nowMs });
+      version = runner.version;
+      return intercept(inputs, world, runner);
     },
   });
-  return { ...simulation, updates: [...shown.values()] };
+  return { ...simulation, waits };
 }
 
-const LOSES_JOBS = { acknowledges: 'first' } as const;
-
-describe('a worker that loses jobs', { tags: ['slow'] }, () => {
-  test('is suspected early, in a run whose total does not change', () => {
-    const { report, events, updates } = run(LOSES_JOBS, FAULT_NAMES);
-    const order = new Set(events.flatMap((event) => (event.type === 'trial' ? event.fault : [])));
-    expect([...order].slice(0, 2)).toEqual(['cut', 'refused']);
-
-    const suspected = updates.find(({ suspicions = [] }) => suspicions.length > 0);
-    expect(suspected?.suspicions?.map(({ said }) => englishText(said))).toEqual([
-      expect.stringMatching(/^\d+ of \d+ acknowledged POST \/orders ha.* not reached db: receipts/),
-    ]);
-    expect(suspected?.report?.tookMs).toBeLessThan(90_000);
-    expect(suspected?.suspicions?.[0]?.fault).toBe('cut');
-    expect(suspected?.report && weaknessesOf(suspected.report)).toEqual([]);
-    expect([updates.at(-1)?.suspicions, kindsIn(report)]).toEqual([[], expect.arrayContaining(['lost-work'])]);
-
-    const { judged, inconclusive } = coverageOf(report);
-    expect(new Set([...updates.map(({ of }) => of), updates.at(-1)?.done])).toEqual(new Set([judged + inconclusive]));
-  });
-
-  test('gets an estimate that includes the waits for its writes', () => {
-    const { report, estimateMs } = run(LOSES_JOBS, ['refused', 'cut', 'stop', 'kill']);
-    expect(Math.abs(estimateMs / report.tookMs - 1)).toBeLessThan(0.25);
-  });
-
-  test('is not restarted while its writes may still be late', () => {
-    const { events } = run(LOSES_JOBS, ['cut', 'kill', 'slow'], ['worker']);
-    const trials = events.filter((event) => event.type === 'trial');
-    const recoveredMs = events.find(({ type }) => type === 'check-ended')?.atMs ?? Infinity;
-    expect(trials.map(({ fault }) => fault)).toEqual(['cut', 'slow', 'kill']);
-    expect(trials[2]?.atMs).toBeGreaterThanOrEqual(recoveredMs + 60_000);
-  });
-
-  test('meets `twice` only when its late writes are due', () => {
-    const { events } = run(LOSES_JOBS, ['cut', 'twice'], ['worker']);
-    const recoveredMs = events.find(({ type }) => type === 'check-ended')?.atMs ?? Infinity;
-    const twice = events.find((event) => event.type === 'trial' && event.fault === 'twice');
-    expect(twice?.atMs).toBeGreaterThanOrEqual(recoveredMs + 60_000);
-  });
-
-  test('is not said to lose them at its start', () => {
-    const { report } = run(LOSES_JOBS, ['start'], ['worker']);
-    expect([kindsIn(report), coverageOf(report).inconclusive]).toEqual([[], 0]);
-  });
+test('a check says what it waits for once it has taken three times its estimate', () => {
+  const options = { faults: ['stop'] } satisfies SimulationOptions;
+  const { waits, events } = run(shop({ api: { migratesMs: 100_000 } })(CALM), options);
+  expect(waits[0]?.text).toBe('stop: api takes longer than the estimated 8.0 s; waiting for api to recover');
+  expect((waits[0]?.atMs ?? 0) - (events.find(({ type }) => type === 'trial')?.atMs ?? 0)).toBeLessThan(25_000);
+  expect(run(shop({})(CALM), options).waits).toEqual([]);
 });
 
-test('a write that a cut has lost is suspected before the cut ends', () => {
-  const calls = ['prices', 'stock', 'rates', 'rules', 'taxes', 'users', 'plans', 'zones'].map((table) => ({
-    to: 'db',
-    command: `SELECT ${table}`,
-    timeoutMs: 1_000,
-  }));
-  const steps = [...calls, insert('receipts')];
-  const { events, updates } = run({ ...LOSES_JOBS, steps }, ['cut'], ['worker']);
-  const healing = events.find((event) => event.type === 'phase' && event.phase === 'healing');
-  const suspected = updates.find(({ suspicions = [] }) => suspicions.length > 0);
-  expect(suspected?.report?.tookMs).toBeLessThan((healing?.atMs ?? 0) - (events[0]?.atMs ?? 0));
-
-  const control = run({ steps: [insert('receipts')] }, ['cut'], ['worker']);
-  expect(control.updates.flatMap(({ suspicions = [] }) => suspicions)).toEqual([]);
-});
-
-test('a backlog that shrinks is no suspicion', () => {
-  const { report, updates } = run({ batch: 1 }, ['refused'], ['worker']);
-  expect([updates.flatMap(({ suspicions = [] }) => suspicions), kindsIn(report)]).toEqual([[], []]);
+test.each([
+  ['ends', 0, undefined],
+  ['names the service that is still starting', 100_000, expect.stringMatching(/^waiting for .*api/)],
+])('within 20 s, a stopped run %s', (_, migratesMs, text) => {
+  let stoppedMs = Infinity;
+  const { waits, events } = run(shop({ api: { migratesMs } })(CALM), {
+    faults: ['stop'],
+    intercept(inputs, { clock }, { assessment }) {
+      if (assessment.timeline.exits.length > 0) stoppedMs = Math.min(stoppedMs, clock.nowMs);
+      return stoppedMs === Infinity ? inputs : [...inputs, { type: 'interrupt', by: 'stop' }];
+    },
+  });
+  expect(waits[0]?.text).toEqual(text);
+  expect((waits[0]?.atMs ?? events.at(-1)?.atMs ?? Infinity) - stoppedMs).toBeLessThan(20_000);
 });

@@ -4,7 +4,6 @@ import type { RequestCheck } from '../facts/preflight.ts';
 import type { ResilienceMessage } from '../message.ts';
 import type { AnyFault, FaultName } from '../recording/events.ts';
 import type { ResilienceReport } from '../result/report.ts';
-import type { Suspicion } from './suspicions.ts';
 
 /** Progress of a run. A *trial* is one injection of a fault; at least one is running while `step` is `trying`. */
 export type ResilienceProgress = {
@@ -29,8 +28,6 @@ export type ResilienceProgress = {
   requests?: RequestCheck[];
   /** The report so far, once the connections are known. */
   report?: ResilienceReport;
-  /** Writes that are missing while the time for late ones passes. */
-  suspicions?: Suspicion[];
   /** What the run is waiting for, where that takes much longer than expected. `overdue` names the check, if there is one. */
   waits?: { overdue: ResilienceMessage | null; waitsFor: ResilienceMessage }[];
   /** The checks in progress. */

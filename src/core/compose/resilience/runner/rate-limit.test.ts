@@ -7,7 +7,7 @@ import type { ResponseModel } from '../simulator/responder.testing.ts';
 import { simulate } from '../simulator/simulate.testing.ts';
 
 const SELECT: Step = { to: 'db', command: 'SELECT pages', timeoutMs: 1_000 };
-const INSERT: Step = { ...SELECT, command: 'INSERT pages', write: 'once', stores: { table: 'pages' } };
+const INSERT: Step = { ...SELECT, command: 'INSERT pages', write: 'once' };
 
 function run(responses: ResponseModel) {
   const routes = { 'GET /page': [SELECT], 'POST /page': [INSERT] };
@@ -15,7 +15,7 @@ function run(responses: ResponseModel) {
     {
       services: { api: { routes, isTraced: true }, db: { protocol: 'postgres' } },
       requests: Object.keys(routes).map((command) => ({ to: 'api', command, everyMs: 200 })),
-      audit: { isMarked: true },
+      sendsWrites: true,
       responses,
     },
     { faults: ['refused'] },

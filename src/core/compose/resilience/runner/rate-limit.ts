@@ -3,7 +3,6 @@ import { OrreryError } from '#protocol/errors.ts';
 import type { ServiceEdge } from '../edge.ts';
 import { message, type ResilienceMessage } from '../message.ts';
 import type { Job } from '../planning/schedule.ts';
-import { countWrites } from './count-writes.ts';
 import { awaitEffects, repair, withReason } from './repair.ts';
 import type { Procedure, Run } from './run.ts';
 
@@ -62,9 +61,9 @@ export class RateLimitHandler {
       const values = { request: limit.request, rate: `${Math.floor(60_000 / gapMs)}/min` };
       run.record({ type: 'note', note: message('resilience.note.throttled', values) });
     }
-    yield* this.#abandon(jobs);
+    yield* this.#abandon();
     // A limit on writes is seen to have ended only by sending them.
-    yield* run.perform({ type: 'send-writes', requests: run.assessment.audit.writers });
+    yield* run.perform({ type: 'send-writes', requests: run.assessment.writers });
     yield* this.#awaitEnd();
     if (this.exhaustion !== null && run.nowMs - startMs >= LASTING_MS) yield* this.#restartSuspects(jobs);
     this.#handled = responses.limit;
@@ -96,7 +95,7 @@ export class RateLimitHandler {
     yield* this.#awaitEnd();
   }
 
-  *#abandon(jobs: readonly Job[]): Procedure {
+  *#abandon(): Procedure {
     const run = this.#run;
     const trials = [...run.assessment.trials];
     for (const [trial, { open, subjects }] of trials) {
@@ -105,17 +104,9 @@ export class RateLimitHandler {
       for (const subject of subjects) run.record({ type: 'check-ended', trial, subject });
     }
     [run.step, run.restarter] = ['trying', null];
-    yield* run.perform(
-      { type: 'hurry', requests: [] },
-      { type: 'send-singly', gapMs: null },
-      { type: 'heal', trial: null },
-    );
+    yield* run.perform({ type: 'hurry', requests: [] }, { type: 'heal', trial: null });
     // An injection in flight may end after the first healing.
     yield* awaitEffects(run);
     yield* run.perform({ type: 'heal', trial: null });
-    // What a fault did to the writes must not be counted against the next one.
-    const audited = jobs.find(({ writes }) => writes === 'audited');
-    const [trial] = trials.findLast(([, { subjects }]) => subjects === audited?.subjects) ?? [];
-    if (trial !== undefined && run.assessment.audit.periodOf(trial) === undefined) yield* countWrites(run, trial);
   }
 }

@@ -36,7 +36,7 @@ test('renews the login between trials, and goes on', () => {
   const { faultsAtRenewals, judged, notes, report } = run(afterRestart);
   expect(faultsAtRenewals).toEqual([0]);
   expect(judged).toEqual(['refused', 'slow', 'start', 'stop']);
-  expect(notes).toEqual(['resilience.learn.renewed']);
+  expect(notes).toEqual(['resilience.note.data-untested', 'resilience.learn.renewed']);
   expect(report.leftWorking).toBe(true);
 });
 
@@ -51,7 +51,11 @@ test.each([
 });
 
 test('does not renew a login that works', () => {
-  expect(run(() => false)).toMatchObject({ faultsAtRenewals: [], judged: FAULTS.toSorted(), notes: [] });
+  expect(run(() => false)).toMatchObject({
+    faultsAtRenewals: [],
+    judged: FAULTS.toSorted(),
+    notes: ['resilience.note.data-untested'],
+  });
 });
 
 test('nor one that is denied only during an outage', () => {
@@ -62,7 +66,10 @@ test('nor one that is denied only during an outage', () => {
     renewsLogin: true,
     intercept: (inputs, { faults }) => ((statuses['GET /'] = faults.size > 0 ? 401 : 200), inputs),
   });
-  expect([checksOf(report).length, report.notes]).toEqual([2, []]);
+  expect([checksOf(report).length, report.notes.map(({ text }) => text)]).toEqual([
+    2,
+    ['resilience.note.data-untested'],
+  ]);
 });
 
 test.each([

@@ -2,7 +2,6 @@
 import { lostLoginsOf } from '../claims/no-recovery.ts';
 import type { Normal } from '../facts/normal.ts';
 import { message, type ResilienceMessage } from '../message.ts';
-import { countWrites } from './count-writes.ts';
 import type { Procedure, Run } from './run.ts';
 
 const LATELY_MS = 5_000;
@@ -20,8 +19,6 @@ export const loggedOut = ({ timeline, nowMs }: Run, normal: Normal, sinceMs: num
 export function* renewLogin(run: Run, normal: Normal): Procedure<ResilienceMessage | null> {
   const before = loggedOut(run, normal, 0);
   if ((yield* run.perform({ type: 'renew-login' })) !== null) return before;
-  // The user's own writes meanwhile must not count for the next trial.
-  if (run.assessment.audit.destinations.length > 0) yield* countWrites(run, null);
   const renewedMs = run.nowMs;
   yield* run.wait(LATELY_MS);
   yield* run.until(() => loggedOut(run, normal, renewedMs) === null, CONFIRMED_WITHIN_MS);

@@ -3,8 +3,6 @@
  * whenever it has to wait. It reads no clock and does no I/O: it looks at the recording, and asks for effects. Pure.
  */
 import type { FaultSpec } from '../../../shared/faults/fault.ts';
-import type { RoundKind } from '../races/rounds.ts';
-import type { ReadingScope } from '../recording/reading.ts';
 import type { Usage } from '../facts/usage.ts';
 import type { ResilienceMessage } from '../message.ts';
 import type { RecordedEvent } from '../recording/events.ts';
@@ -20,32 +18,18 @@ export type Action =
    * Stops the service as Compose would, and starts it. Ends when it is ready. Also starts a service that is down. The
    * services in `without` are stopped meanwhile.
    */
-  | { type: 'restart'; service: string; newAddress?: true; without?: string[]; kills?: true }
-  /** Stops all but one replica of each service, and starts them after `forMs`. Ends when they are ready. */
-  | { type: 'keep-one-replica'; services: string[]; forMs: number }
+  | { type: 'restart'; service: string; newAddress?: true; without?: string[] }
   /** Records how many of the service's forked workers have ended since the last listing, if it has any. */
   | { type: 'list-workers'; service: string }
   /** Records which programs make the calls. */
   | { type: 'identify'; connections: readonly Usage[] }
   | { type: 'check-health'; trial: number }
-  /** Sends these of the user's requests in quick succession, until an empty list follows. `floods`: three times as quick. */
-  | { type: 'hurry'; requests: number[]; floods?: true }
+  /** Sends these of the user's requests in quick succession, until an empty list follows. */
+  | { type: 'hurry'; requests: number[] }
   /** Sends only these of the user's write requests from now on. Ends when the others have none in flight. */
   | { type: 'send-writes'; requests: number[] }
-  /** From now on no request overlaps a write, and writes are `gapMs` apart. Null ends that. */
-  | { type: 'send-singly'; gapMs: number | null }
-  /** From now on the regular copies of each write are at least `intervalMs` apart. */
-  | { type: 'pace-writes'; intervalMs: number }
   /** Sends requests again, although their quota seemed to be used up. */
   | { type: 'resume-requests' }
-  /** Sends one write request a number of times, one after the other. */
-  | { type: 'send-burst'; request: number; count: number }
-  /** Reads the stores, and records what has changed. Writes that ended before `sinceMs` have been counted before. */
-  | { type: 'count'; scope: ReadingScope; sinceMs: number }
-  /** Runs the preparing steps of this many copies of a write request, if it has any. */
-  | { type: 'prepare-rounds'; request: number; count: number }
-  /** Records and sends one round of `twice`. Copies in turn are `gapMs` apart. */
-  | { type: 'send-round'; request: number; kind: RoundKind; gapMs: number }
   /** Sends the preparing steps of as many copies as the writes need for this time. */
   | { type: 'prepare-writes'; forMs: number }
   | { type: 'await-ready' }
@@ -72,10 +56,6 @@ export class Run {
   isInterrupted = false;
   /** The procedure that may restart services. */
   restarter: object | null = null;
-  /** The least time between two copies of a write in the observation. */
-  writeIntervalMs = 0;
-  /** The same during a backlog, once one has drained too slowly. */
-  backlogIntervalMs = 0;
   /** What the current step has produced so far. */
   outbox: { effects: Effect[]; events: RecordedEvent[] } = { effects: [], events: [] };
   /** The effects that have ended, each with the reason why it failed, or null. */
@@ -153,11 +133,6 @@ export class Run {
       if (step.done) return step.value;
       yield step.value ?? (typeof what === 'function' ? what() : what);
     }
-  }
-
-  /** Runs `procedure`, and abandons it if the run is interrupted. */
-  *interruptibly(procedure: Procedure): Procedure {
-    for (let step; !this.isInterrupted && !(step = procedure.next()).done;) yield step.value;
   }
 
   /** Runs `side` beside `main`. It is told when `main` is over, and is then awaited. */

@@ -9,7 +9,7 @@ import { describeCell } from '../claims/cell.ts';
 import { fixesOf, mergeReports, withFixes } from '../result/comparison.ts';
 import { coverageOf } from '../result/coverage.ts';
 import { fixLine } from '../formats/report-text.ts';
-import { checksOf, weaknessesOf, type ResilienceReport } from '../result/report.ts';
+import { checksOf, isDataUntested, weaknessesOf, type ResilienceReport } from '../result/report.ts';
 import { joinMessages } from '../texts/texts.ts';
 import { gateway, kindsIn, shop, worker } from '../simulator/cases.testing.ts';
 import { simulate, type SimulationOptions } from '../simulator/simulate.testing.ts';
@@ -83,7 +83,9 @@ test('a sound project is restarted only by the faults that restart it', () => {
 
 test('a repair is noted with its reason, and spares the database', () => {
   const { report } = run({ api: { givesUpAfter: 2 } }, ['refused']);
-  expect(joinMessages(report.notes)).toBe('Orrery restarted api once, because it did not recover from a fault');
+  expect(joinMessages(report.notes.filter((note) => !isDataUntested(note)))).toBe(
+    'Orrery restarted api once, because it did not recover from a fault',
+  );
 });
 
 test.each([
@@ -103,7 +105,9 @@ test('a service whose requests succeed without their calls is not restarted', ()
     );
   const { report, events } = run({}, ['slow'], { intercept });
   expect([events.filter(({ type }) => type === 'repair'), report.end]).toEqual([[], 'complete']);
-  expect(joinMessages(report.notes)).toMatch(/^Traffic on api → db was not as before the faults/);
+  expect(joinMessages(report.notes.filter((note) => !isDataUntested(note)))).toMatch(
+    /^Traffic on api → db was not as before the faults/,
+  );
 });
 
 test('a start that is not repeated without names, because the program is unknown, says so and shows no fix', () => {

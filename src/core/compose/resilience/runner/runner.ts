@@ -10,8 +10,7 @@ import { expectedMs, remainingMs } from '../planning/estimate.ts';
 import { areInConflict, inOrder, isQuiet, jobsOf, nextJob, withWrites, type Job } from '../planning/schedule.ts';
 import type { RecordedEvent } from '../recording/events.ts';
 import { buildReport } from '../result/build-report.ts';
-import { LAST_WRITES, learnWithoutBacklog } from './backlog.ts';
-import { recount } from './count-writes.ts';
+import { isDataUntested } from '../result/report.ts';
 import { runJob, sequelsOf, type JobEnd } from './job.ts';
 import { leave } from './leave.ts';
 import { observe, requireWork } from './observe.ts';
@@ -21,7 +20,6 @@ import { prepareWrites } from './prepare-writes.ts';
 import { loggedOut, renewLogin } from './renew-login.ts';
 import { hasLostBlock } from './repair.ts';
 import { Run, type Procedure } from './run.ts';
-import { Suspicions } from './suspicions.ts';
 
 /** `interrupt`: the user stopped the run, or injected a fault of their own. */
 export type Input =
@@ -59,7 +57,6 @@ export class Runner {
   readonly #main = this.#perform();
   readonly #running = new Map<Job, Running>();
   readonly #finished: (JobEnd & { job: Job })[] = [];
-  readonly #suspicions = new Suspicions();
   /** The planned checks, and how many of them are over. A repeat is no further check. */
   readonly #checks = { done: 0, of: 0 };
   readonly #memoryBytes = new Map<string, number>();
@@ -103,7 +100,6 @@ export class Runner {
         run.outbox.events.push(input);
       }
     }
-    if (inputs.some(({ type }) => type === 'counted')) this.#suspicions.update(run);
     run.isInterrupted = this.#interrupt !== null;
     const { done = false, value: waitsFor } = this.#main.next();
     this.isDone = done;
@@ -118,7 +114,7 @@ export class Runner {
   /** Changes whenever `progress` does, apart from the time remaining. */
   get version(): string {
     const counts = [this.assessment.version, this.#finished.length, this.#running.size];
-    return JSON.stringify([this.#run.step, counts, this.#suspicions.all, this.#waits]);
+    return JSON.stringify([this.#run.step, counts, this.#waits]);
   }
 
   get #waits(): NonNullable<ResilienceProgress['waits']> {
@@ -132,14 +128,10 @@ export class Runner {
   }
 
   get #knowledge() {
-    const { audit } = this.assessment;
     return {
       finished: this.#finished.flatMap(({ job, tookMs }) => (tookMs === null ? [] : { job, tookMs })),
       memoryBytes: this.#memoryBytes,
-      destinations: audit.destinations,
-      hasJobTables: audit.jobTables.length > 0,
       preparationMs: this.#preparationMs,
-      arrivalMs: audit.ledger.arrivalMs,
     };
   }
 
@@ -153,30 +145,27 @@ export class Runner {
     const jobs = [...this.#running.keys()];
     const last = jobs.findLast((job) => !isQuiet(job)) ?? jobs.at(-1);
     const report = assessment.plan && buildReport(assessment, nowMs);
+    // Only the final report can tell whether experiments have compared the data.
+    const warnings = report?.notes.filter((note) => !isDataUntested(note)) ?? [];
     return {
       step,
       trial: last === undefined ? null : { fault: last.fault, edge: last.subjects.map(edgeText).join(', ') },
       ...this.#checks,
-      leftMs: remainingMs(this.#waiting, rest, durationOf, { ...knowledge, dueMs: this.#suspicions.dueMs - nowMs }),
-      suspicions: this.#suspicions.all,
+      leftMs: remainingMs(this.#waiting, rest, durationOf),
       waits: this.#waits,
       running: jobs.flatMap(({ fault, subjects }) => subjects.map((subject) => ({ ...subject, fault }))),
-      ...(report && { report, warnings: report.notes, requests: report.requests ?? [] }),
+      ...(report && { report, warnings, requests: report.requests ?? [] }),
     };
   }
 
   *#perform(): Procedure {
     const run = this.#run;
-    const { audit } = run.assessment;
     const startMs = run.nowMs;
-    yield* prepareWrites(run, run.assessment.faults);
+    yield* prepareWrites(run);
     this.#preparationMs = run.nowMs - startMs;
-    // The numbers in the stores before the observation show which of them the writes move.
-    if (audit.writers.length > 0) yield* run.perform({ type: 'count', scope: 'all', sinceMs: Infinity });
     yield* observe(run);
     requireWork(run);
     this.#addresses = new Map([...run.timeline.services].map(([service, { addresses }]) => [service, addresses]));
-    if (audit.writers.length > 0) yield* learnWithoutBacklog(run);
     const { normal, plan, faults } = run.assessment;
     if (normal === null || plan === null) return;
     this.#enqueue(normal, jobsOf(normal, plan, faults));
@@ -208,7 +197,6 @@ export class Runner {
       unrepaired: broken,
     });
     const leftWorking = yield* run.waitingFor(message('resilience.wait.heal'), leaving);
-    if (audit.writers.length > 0) yield* run.waitingFor(LAST_WRITES, recount(run));
     run.record({ type: 'ended', end, leftWorking });
   }
 
@@ -229,8 +217,7 @@ export class Runner {
   }
 
   #enqueue(normal: Normal, jobs: readonly Job[]): void {
-    const { audit } = this.assessment;
-    this.#waiting = inOrder([...this.#waiting, ...withWrites(normal, audit, jobs)], audit);
+    this.#waiting = inOrder([...this.#waiting, ...withWrites(normal, this.assessment.writers, jobs)]);
   }
 
   #startJobs(normal: Normal): void {
@@ -242,10 +229,7 @@ export class Runner {
     while (this.#halt === null && !this.#needsLogin && !(this.#options.isSerial && this.#running.size > 0)) {
       const running = [...this.#running.keys()];
       const hasOthers = [...running, ...this.#waiting].some((one) => one.restarts === null && !isQuiet(one));
-      const due = this.#waiting
-        .filter((one) => !(hasOthers && this.#risksLogin(normal, one)))
-        .filter(({ fault }) => !(fault === 'twice' && this.#suspicions.hasLateWrites(run.nowMs)))
-        .filter(({ restarts, writes }) => !(restarts !== null && writes && this.#suspicions.forbidRestarts(run.nowMs)));
+      const due = this.#waiting.filter((one) => !(hasOthers && this.#risksLogin(one)));
       const job = nextJob(due, running, run.restarter !== null);
       if (job === undefined) return;
       this.#waiting = this.#waiting.filter((other) => other !== job);
@@ -260,11 +244,9 @@ export class Runner {
     }
   }
 
-  /** A restart may end the session of the user's requests, after which nothing can be tested. A worker holds none. */
-  #risksLogin(normal: Normal, { restarts, writes }: Job): boolean {
-    if (restarts === null || !this.assessment.workload.requests.some(({ hasCredentials }) => hasCredentials))
-      return false;
-    return writes !== 'audited' || (normal.serves(restarts) && !this.#options.renewsLogin);
+  /** A restart may end the session of the user's requests, after which nothing can be tested. */
+  #risksLogin({ restarts }: Job): boolean {
+    return restarts !== null && this.assessment.workload.requests.some(({ hasCredentials }) => hasCredentials);
   }
 
   *#runJob(normal: Normal, job: Job): Procedure {
@@ -280,7 +262,6 @@ export class Runner {
       renewLogin: this.#options.renewsLogin ? () => (this.#needsLogin = true) : null,
       halt: (note) => (this.#halt ??= { end: 'complete', note, broken: [] }),
       giveUp: (abnormal) => this.#giveUp(job, abnormal),
-      suspicions: this.#suspicions,
       sharesWrites: () => [...this.#running.keys()].some((other) => other !== job && other.writes),
     });
     this.#finished.push({ job, ...end });

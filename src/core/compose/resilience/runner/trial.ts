@@ -1,24 +1,18 @@
 /** Runs one trial: injects its fault, holds it until the claims are decided, heals it, and watches the recovery. Pure. */
 import { OUTSIDE } from '../../../shared/services/traffic.ts';
-import { talliesOf } from '../audit/tally.ts';
-import { outletsAmong, ownsOf } from '../audit/write-path.ts';
 import { awaitedBy } from '../claims/verdict.ts';
 import type { ServiceEdge } from '../edge.ts';
-import { maxOf, REPORTED_WITHIN_MS } from '../facts/calls.ts';
+import { REPORTED_WITHIN_MS } from '../facts/calls.ts';
 import { DELAY_MS, type CheckFacts } from '../facts/check-facts.ts';
 import { isRare, nextRequestWithinMs } from '../facts/traffic-pattern.ts';
 import { typicalCount, type Usage } from '../facts/usage.ts';
+import { ownsOf } from '../facts/write-path.ts';
 import { message, type ResilienceMessage } from '../message.ts';
 import type { EventOf } from '../recording/events.ts';
-import { limitFlood } from './backlog.ts';
-import { countOnce } from './count-writes.ts';
 import { effectOf, FAULTS, linkFault, minimumMs } from '../planning/faults.ts';
 import { exclusively } from './repair.ts';
 import type { Action, Procedure, Run } from './run.ts';
-import { stopWrites, watchViews, withWarmCaches } from './stale-reads.ts';
-import { awaitMessages, consumersOf } from './waiting-messages.ts';
 import { watchWorkers } from './worker-exits.ts';
-import type { View } from '../facts/normal-reads.ts';
 import type { Job } from '../planning/schedule.ts';
 
 /** A health check can take 10 s, so one that starts now has ended when a typical hang does. */
@@ -27,27 +21,14 @@ const HEALTH_CHECK_AFTER_MS = 23_000;
 const STRETCH_MS = 800;
 /** Maximum wait for the requests that show whether the service tolerates that. */
 const CONTROL_MS = 5_000;
-/** A worker whose results take longer than this is busy without any help. */
-const QUICK_JOB_MS = 2_000;
-/** A flood of jobs ends this long after the signal at the latest, because the worker has to catch up with it. */
-const FLOOD_MS = 3_000;
 /** Covers a `stop_grace_period` far above the default. */
 const STOP_MS = 120_000;
-/** Under `cut`, a write's jobs get at most this long before the next write. */
-const MAX_GAP_MS = 600;
-/** Maximum wait for the writes before a `start`, and the pause between their counts. */
-const [DRAIN_MS, DRAIN_POLL_MS] = [15_000, 500];
-
-/** One for each kill of a worker. The writes start its cycle, so kills after equal times would meet the same phase. */
-export const KILL_OFFSETS_MS = [0, 750, 250, 500];
 
 export class TrialRun {
   readonly #run: Run;
   readonly #job: Job;
   readonly #subjects: ServiceEdge[];
   readonly id: number;
-  /** The reads that the fault may have left stale. */
-  #views: View[] = [];
 
   constructor(run: Run, job: Job, subjects = job.subjects, isFollowUp = job.isFollowUp === true) {
     [this.#run, this.#job, this.#subjects, this.id] = [run, job, subjects, run.assessment.trialCount + 1];
@@ -75,7 +56,6 @@ export class TrialRun {
   }
 
   *watchRecovery(): Procedure {
-    yield* watchViews(this.#run, this.#views, () => this.#facts());
     let open = this.#subjects;
     yield* this.#run.untilJudged(() => {
       const decided = open.filter((subject) => !awaitedBy(this.#facts(subject)).has('recovery'));
@@ -89,74 +69,34 @@ export class TrialRun {
     const { fault } = this.#job;
     const { usage } = this.#facts();
     const maxMs = FAULTS[fault].maxMs + nextRequestWithinMs(usage.traffic);
-    // With one write at a time, the call that was cut and the lines that were logged belong to that write.
-    const isSingly = fault === 'cut' && this.#job.writes === 'audited';
-    if (isSingly) this.#run.start({ type: 'send-singly', gapMs: Math.min(MAX_GAP_MS, this.#lagMs) });
-    if (
-      yield* withWarmCaches(this.#run, this.#facts(), this.#inject([linkFault(usage, maxMs, effectOf(fault, usage))]))
-    )
+    if (yield* this.#inject([linkFault(usage, maxMs, effectOf(fault, usage))]))
       yield* this.#hold(maxMs, minimumMs(fault, usage));
-    this.#views = yield* stopWrites(this.#run, this.#facts());
     yield* this.#heal();
-    if (isSingly) this.#run.start({ type: 'send-singly', gapMs: null });
   }
 
-  /** A queue's consumers lose it a little earlier than its producers, so that the first restart meets waiting messages. */
   *#restart(service: string, newAddress: boolean): Procedure {
-    const run = this.#run;
-    const consumers = newAddress ? consumersOf(run, this.#job) : [];
-    const holds = consumers.map((usage) => linkFault(usage, STOP_MS, { refusalShare: 1 }));
-    if (holds.length > 0 && (yield* this.#inject(holds))) yield* awaitMessages(run);
-    const [signalMs, restart] = [run.nowMs, run.start({ type: 'restart', service, ...(newAddress && { newAddress }) })];
-    if (holds.length > 0) {
-      yield* run.until(() => this.#hasExited(service, restart, signalMs));
-      this.#fail(yield* run.perform({ type: 'heal', trial: this.id }));
-    }
-    yield* run.until(() => run.outcomes.has(restart));
-    this.#fail(run.outcomes.get(restart) ?? null);
+    this.#fail(yield* this.#run.perform({ type: 'restart', service, ...(newAddress && { newAddress }) }));
   }
 
-  /** Delays the service's calls, so that the stop or the kill meets requests and jobs in flight. */
+  /** Delays the service's calls, so that the stop meets requests in flight. */
   *#stop(service: string): Procedure {
     const run = this.#run;
     const { usages, normal } = this.#facts();
-    const { audit, writePath } = run.assessment;
-    const writers = this.#job.writes === 'audited' ? audit.writers : [];
-    const outlets =
-      writers.length === 0
-        ? []
-        : outletsAmong(
-            usages.filter((usage) => writePath.has(usage)),
-            audit,
-          );
-    const busy = usages.filter(
-      (usage) => (usage.parents.size > 0 || outlets.includes(usage)) && !isRare(usage.traffic),
-    );
-    // A quick worker is idle most of the time, unless its jobs arrive much faster than usual.
-    const floods =
-      outlets.some(({ parents }) => parents.size === 0) &&
-      audit.destinations.every(({ lagMs }) => lagMs < QUICK_JOB_MS);
-    const own = [...busy.flatMap(({ origins }) => origins.flatMap((origin) => ownsOf(normal, origin))), ...writers];
+    const busy = usages.filter((usage) => usage.parents.size > 0 && !isRare(usage.traffic));
+    const own = busy.flatMap(({ origins }) => origins.flatMap((origin) => ownsOf(normal, origin)));
     const delays = busy
       .map((usage) => ({ usage, delayMs: this.#tolerableDelayMs(usage, busy, own.length > 0) }))
       .filter(({ delayMs }) => delayMs > 0);
     yield* this.#inject(
       delays.map(({ usage, delayMs }) => linkFault(usage, STOP_MS, { delayMs, delayOn: 'requests' })),
     );
-    const requests = [...new Set(own)];
-    run.start({ type: 'hurry', requests, ...(floods && { floods }) });
-    // Requests of the service's own must stay in flight, however long its backlog is.
-    const limited = (main: Procedure<unknown>): Procedure<unknown> =>
-      floods && !normal.serves(service) ? run.beside(main, (isOver) => limitFlood(run, requests, isOver)) : main;
-    yield* limited(this.#awaitControl(busy.length > 0));
-    if (writers.length > 0) yield* countOnce(run);
-    const signalMs = run.nowMs;
-    this.#enter('signalled');
-    const restart = run.start({ type: 'restart', service, ...(this.#job.fault === 'kill' && { kills: true }) });
-    const hasExited = (): boolean => this.#hasExited(service, restart, signalMs);
-    yield* limited(run.until(hasExited, floods ? FLOOD_MS : Infinity));
+    run.start({ type: 'hurry', requests: [...new Set(own)] });
+    yield* this.#awaitControl(busy.length > 0);
+    const [signalMs, restart] = [run.nowMs, this.#signal({ type: 'restart', service })];
+    const hasExited = (): boolean =>
+      run.timeline.exits.some((exit) => exit.service === service && exit.atMs >= signalMs);
+    yield* run.until(() => run.outcomes.has(restart) || hasExited());
     run.start({ type: 'hurry', requests: [] });
-    yield* run.until(hasExited);
     yield* this.#heal();
     yield* run.until(() => run.outcomes.has(restart));
   }
@@ -169,7 +109,6 @@ export class TrialRun {
       this.#facts().requests.every(({ startMs, endMs }) => startMs > controlEndMs || endMs !== null);
     yield* run.wait(isDelayed ? STRETCH_MS + REPORTED_WITHIN_MS : 0);
     yield* run.until(hasControlEnded, CONTROL_MS);
-    yield* run.wait(KILL_OFFSETS_MS[this.#job.earlierKills ?? 0] ?? 0);
   }
 
   /**
@@ -190,10 +129,9 @@ export class TrialRun {
   *#start(service: string): Procedure {
     const run = this.#run;
     const { without } = this.#job;
-    yield* this.#drainWrites();
     if (without !== undefined) {
       const sinceMs = run.nowMs;
-      const restart = yield* this.#restartIdle({ type: 'restart', service, without });
+      const restart = this.#signal({ type: 'restart', service, without });
       // The restart goes on waiting for a service that has exited.
       yield* run.until(
         () => run.outcomes.has(restart) || without.every((one) => run.timeline.startedMs(one) > sinceMs),
@@ -206,49 +144,16 @@ export class TrialRun {
     const { maxMs } = FAULTS.start;
     if (yield* this.#inject(dependencies.map((usage) => linkFault(usage, maxMs, { refusalShare: 1 })))) {
       // The restart ends only when the service is healthy, which it may not be without its dependencies.
-      yield* this.#restartIdle({ type: 'restart', service });
+      this.#signal({ type: 'restart', service });
       yield* this.#hold(maxMs);
-    } else this.#resumeWrites();
+    }
     yield* this.#heal();
   }
 
-  /** The old process meets the refusal and the signal too. What it would lose then is no defect of the start. */
-  *#drainWrites(): Procedure {
-    if (this.#job.writes !== 'audited') return;
-    const run = this.#run;
-    const { audit } = run.assessment;
-    yield* run.perform({ type: 'send-writes', requests: [] });
-    for (const startMs = run.nowMs; run.nowMs - startMs < DRAIN_MS; yield* run.wait(DRAIN_POLL_MS)) {
-      yield* countOnce(run);
-      const tallies = talliesOf(audit, audit.ledger.openPeriod(this.id, run.nowMs));
-      // This count leaves out what is read through the application, which gets its normal lag instead.
-      const isDue = run.nowMs - startMs > 2 * this.#lagMs;
-      if (tallies.every(({ isComplete, unread }) => isComplete || (unread.length > 0 && isDue))) return;
-    }
-  }
-
-  /** Resumes the writes once the old process has exited. Returns the effect, which is still in flight. */
-  *#restartIdle(action: Extract<Action, { type: 'restart' }>): Procedure<number> {
+  /** Returns the effect, which is still in flight. */
+  #signal(action: Extract<Action, { type: 'restart' }>): number {
     this.#enter('signalled');
-    const [signalMs, restart] = [this.#run.nowMs, this.#run.start(action)];
-    if (this.#job.writes === 'audited')
-      yield* this.#run.until(() => this.#hasExited(action.service, restart, signalMs));
-    this.#resumeWrites();
-    return restart;
-  }
-
-  get #lagMs(): number {
-    return maxOf(this.#run.assessment.audit.destinations.map(({ lagMs }) => lagMs));
-  }
-
-  #resumeWrites(): void {
-    if (this.#job.writes === 'audited')
-      this.#run.start({ type: 'send-writes', requests: this.#run.assessment.audit.writers });
-  }
-
-  #hasExited(service: string, restart: number, signalMs: number): boolean {
-    const { outcomes, timeline } = this.#run;
-    return outcomes.has(restart) || timeline.exits.some((exit) => exit.service === service && exit.atMs >= signalMs);
+    return this.#run.start(action);
   }
 
   /** Keeps the fault for `minMs` and while a claim waits for it, and runs the health checks if one asks for them. */

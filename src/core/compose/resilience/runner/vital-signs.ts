@@ -11,17 +11,17 @@ const latelySince = ({ timeline, nowMs }: Run, service: string, sinceMs: number)
   endMs: nowMs,
 });
 
-/** Whether it is a store or a broker that has lately responded to a client or to the audit, if only with an error. */
+/** Whether it is a store or a broker that has lately responded to a client, if only with an error. */
 export function isAnsweringStore(run: Run, service: string, sinceMs: number): boolean {
-  const { normal, audit, timeline } = run.assessment;
+  const { normal, timeline } = run.assessment;
   const lately = latelySince(run, service, sinceMs);
-  const isStore =
-    audit.ledger.stores.has(service) ||
-    normal?.usages.some(({ to, protocol }) => to === service && isStoreProtocol(protocol)) === true;
-  const wasRead = [...audit.ledger.holdings.values(), ...audit.ledger.gauges.values()].some(
-    ({ place, readMs }) => place.store === service && readMs >= lately.startMs,
+  const usages = normal?.usages ?? [];
+  // TLS hides the protocol, and a store calls no other service.
+  const isLeaf = usages.every(({ from }) => from !== service);
+  const isStore = usages.some(
+    ({ to, protocol }) => to === service && (isStoreProtocol(protocol) || (protocol === 'tls' && isLeaf)),
   );
-  return isStore && (wasRead || timeline.inbound(service, lately).some(hasResponse));
+  return isStore && timeline.inbound(service, lately).some(hasResponse);
 }
 
 /** Whether its background work has lately succeeded on each of its connections. A worker with a backlog may work in bursts. */

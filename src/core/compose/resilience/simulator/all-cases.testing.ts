@@ -1,7 +1,6 @@
 /** Every case to which the properties apply. */
 import { CALL_CONTROLS, CALL_DEFECTS } from './cases.testing.ts';
 import { MESSAGE_CONTROLS, MESSAGE_DEFECTS } from './message-cases.testing.ts';
-import { WRITE_CONTROLS, WRITE_DEFECTS } from './write-cases.testing.ts';
 
-export const DEFECTS = [...CALL_DEFECTS, ...MESSAGE_DEFECTS, ...WRITE_DEFECTS];
-export const CONTROLS = [...CALL_CONTROLS, ...MESSAGE_CONTROLS, ...WRITE_CONTROLS];
+export const DEFECTS = [...CALL_DEFECTS, ...MESSAGE_DEFECTS];
+export const CONTROLS = [...CALL_CONTROLS, ...MESSAGE_CONTROLS];

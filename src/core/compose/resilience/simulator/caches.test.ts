@@ -1,8 +1,8 @@
 /** Reads during a write, against simulated designs of a cache. */
 import { expect, test } from 'vitest';
 import { call, Notes, updated } from '../experiments/experiments.testing.ts';
-import { readHoldsOf } from '../experiments/cache-points.ts';
-import { readsShowing, shownChanges, type Read } from '../experiments/stale-reads.ts';
+import { readHoldsOf } from '../experiments/cases/cache-points.ts';
+import { readsShowing, shownChanges, type Read } from '../experiments/cases/stale-reads.ts';
 import type { ExperimentPlan } from '../recording/experiment-events.ts';
 
 type Format = (price: number, views: number) => string;

@@ -33,7 +33,7 @@ const withCache =
         { to: 'db', command: 'SELECT products', timeoutMs, cached: 0.7 },
       ],
       'POST /login': [
-        { to: 'db', command: 'INSERT logins', write: 'once', stores: { table: 'logins' }, timeoutMs },
+        { to: 'db', command: 'INSERT logins', write: 'once', timeoutMs },
         { to: 'cache', command: 'SET', write: 'idempotent', timeoutMs, ...set },
       ],
     };
@@ -108,15 +108,6 @@ export const CALL_DEFECTS: Case[] = [
   ),
   row('exits', 'refused', 'caller-ends', both({ onError: 'crash' })),
   row('exits and is restarted', 'restarted', 'crashes', both({ onError: 'crash' }, { restart: 'always' })),
-  row('swallows a failed write', 'refused', 'false-success', shop({ write: { onError: 'ignore' } })),
-  row('swallows one in four', 'refused', 'false-success', shop({ write: { rarely: { every: 4, onError: 'ignore' } } })),
-  row('repeats a write after a reset', 'cut', 'repeated-write', shop({ write: { attempts: 2, retriesResets: true } })),
-  row(
-    'does so with trace ids',
-    'cut',
-    'repeated-write',
-    shop({ write: { attempts: 2, retriesResets: true }, api: { isTraced: true } }),
-  ),
   row('leaks its pool', 'cut', 'pool-leak', shop({ api: { leakyPool: 10 } })),
   row('stops reconnecting', 'refused', 'no-recovery', shop({ api: { givesUpAfter: 5 } })),
   row('resolves the name once', 'restarted', 'no-recovery', shop({ api: { dnsCacheMs: Infinity } })),
@@ -137,10 +128,9 @@ export const CALL_DEFECTS: Case[] = [
   row('exits after a failed start', 'start', 'fails-at-start', shop({ api: { atStart: 'exits' } })),
 ];
 
-/** Only the audit can clear a write that succeeds although its call failed. */
-export const audited =
+const withWrites =
   (model: Case['model']): Case['model'] =>
-  (pace) => ({ ...model(pace), audit: { isMarked: true } });
+  (pace) => ({ ...model(pace), sendsWrites: true });
 
 export const ALL = 'slow hung refused restarted cut stop start';
 export const CALL_CONTROLS: Case[] = [
@@ -161,20 +151,15 @@ export const CALL_CONTROLS: Case[] = [
     'repeats only reads and upserts',
     'cut',
     '',
-    audited(
+    withWrites(
       shop({
         read: { attempts: 2, retriesResets: true },
-        write: { attempts: 2, retriesResets: true, write: 'idempotent', stores: { table: 'orders', isUnique: true } },
+        write: { attempts: 2, retriesResets: true, write: 'idempotent' },
       }),
     ),
   ),
-  row(
-    'makes up its writes',
-    'refused',
-    '',
-    audited(shop({ write: { onError: 'defer', stores: { table: 'orders' } } })),
-  ),
-  row('works without its cache and its sessions', 'refused hung', '', audited(withCache({ onError: 'ignore' }))),
+  row('makes up its writes', 'refused', '', withWrites(shop({ write: { onError: 'defer' } }))),
+  row('works without its cache and its sessions', 'refused hung', '', withWrites(withCache({ onError: 'ignore' }))),
   row('opens a circuit breaker for 30 s', 'refused cut', '', shop({ api: { breakerMs: 30_000 } })),
   row('caches names for 30 s', 'restarted', '', shop({ api: { dnsCacheMs: 30_000 } })),
   row('checks its dependencies', 'refused hung', '', shop({ api: { healthCheck: 'dependencies' } })),

@@ -1,4 +1,4 @@
-/** The client library of a simulated process: its connection pool, retries, circuit breaker and transactions. */
+/** The client library of a simulated process: its connection pool, retries and circuit breaker. */
 import type { Task } from './clock.testing.ts';
 import type { Step } from './model.testing.ts';
 import type { Cause, Reply, Socket } from './network.testing.ts';
@@ -49,20 +49,14 @@ export class Client {
     }
   }
 
-  /** Makes the call, or its transaction, once. A connection goes back to the pool only if nothing failed on it. */
+  /** Makes the call once. A connection goes back to the pool only if nothing failed on it. */
   *attempt(step: Step, cause?: Cause): Task<Reply> {
     const { network } = this.#world;
-    const { to, timeoutMs, transaction } = step;
+    const { to } = step;
     const socket = this.#checkOut(to);
-    const boundary = (command: string): Step => ({ to, command, timeoutMs });
-    let reply: Reply = { outcome: 'answered' };
-    for (const one of transaction ? [boundary('BEGIN'), step, boundary('COMMIT')] : [step]) {
-      reply = yield* network.call(this.#process, { from: this.#process.service, step: one, socket, cause });
-      if (isServed(reply)) continue;
-      network.close(socket);
-      return one.command === 'COMMIT' && transaction === 'unchecked' ? { outcome: 'answered' } : reply;
-    }
-    if (this.#isPooled(to)) this.#idle.set(to, [...(this.#idle.get(to) ?? []), socket]);
+    const reply = yield* network.call(this.#process, { from: this.#process.service, step, socket, cause });
+    if (!isServed(reply)) network.close(socket);
+    else if (this.#isPooled(to)) this.#idle.set(to, [...(this.#idle.get(to) ?? []), socket]);
     return reply;
   }
 

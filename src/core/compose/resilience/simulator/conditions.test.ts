@@ -3,19 +3,11 @@
  * @module-tag slow
  */
 import { describe, expect, test } from 'vitest';
-import type { FaultName } from '../recording/events.ts';
-import { describeCell } from '../claims/cell.ts';
 import { coverageOf } from '../result/coverage.ts';
-import { checksOf } from '../result/report.ts';
 import { CONTROLS, DEFECTS } from './all-cases.testing.ts';
 import { CALM, kindsIn, shop } from './cases.testing.ts';
 import { flaky, MIGRATIONS_MS, overloaded } from './conditions.testing.ts';
-import type { ProjectModel, Step } from './model.testing.ts';
 import { needlessRepairs, simulate } from './simulate.testing.ts';
-import { hiddenWrites } from './write-cases.testing.ts';
-
-const cellsOf = (model: ProjectModel, ...faults: FaultName[]) =>
-  checksOf(simulate(model, { faults }).report).map(({ cell }) => cell);
 
 describe.each([
   ['on an overloaded machine', overloaded],
@@ -69,24 +61,6 @@ test.each([
       kinds.length,
       0,
     ]);
-  },
-);
-
-describe.each<[string, FaultName, Partial<Step>]>([
-  ['swallows', 'refused', { onError: 'ignore' }],
-  ['repeats', 'cut', { attempts: 2, retriesResets: true }],
-])('a caller that %s a write', (_, fault, defect) => {
-  test.each(hiddenWrites(defect))('%s does not pass', (__, model) => {
-    expect(cellsOf(model(CALM), fault)).toMatchObject([{ state: 'unclear' }]);
-  });
-});
-
-test.each(hiddenWrites({}))(
-  'a correct write %s is not accused, and the report says that it was not seen',
-  (_, model) => {
-    const cells = cellsOf(model(CALM), 'refused', 'cut');
-    expect(cells).toMatchObject([{ state: 'broken' }, { state: 'broken' }]);
-    expect(cells.flatMap(describeCell)).toContainEqual(expect.objectContaining({ text: 'resilience.unseen.writes' }));
   },
 );
 

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import type { Row, RowChange } from '#protocol/store-changes.ts';
 import { call, Notes } from '../experiments/experiments.testing.ts';
-import { followUpHoldsOf } from '../experiments/follow-ups.ts';
+import { followUpHoldsOf } from '../experiments/cases/follow-ups.ts';
 
 /** Each table has at most one row. */
 type Db = { videos?: Row | undefined; frames?: Row | undefined };

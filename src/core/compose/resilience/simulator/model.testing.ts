@@ -1,26 +1,6 @@
 /** The model of a project. Its parameters are the truth that a verdict has to find; it shares no constant with the claims. */
 import type { Call } from '../recording/events.ts';
 import type { ResponseModel } from './responder.testing.ts';
-import type { Task } from './clock.testing.ts';
-
-/** The row that a call adds for its request. */
-type StoredRow = {
-  table: string;
-  state?: string;
-  isUnique?: boolean;
-  /** Older rows beyond this number are removed. */
-  keeps?: number;
-  /** The row has a time to live, which outlasts the run. */
-  expires?: boolean;
-  /** The row lacks the request's mark. */
-  isAnonymous?: boolean;
-  /** The rows are spread over this many tables. */
-  shards?: number;
-  /** No row is added within this time of the last. */
-  debounceMs?: number;
-};
-
-export type Addition = { table: string; field: string; by: number; row?: string };
 
 /** One call in a request or a job, with the client's behaviour on that code path. */
 export type Step = {
@@ -31,8 +11,6 @@ export type Step = {
   timeoutMs: number;
   /** How long the callee works on it, if that is not its `workMs`. */
   takesMs?: number;
-  /** What the callee does when it serves the call. It may wait, as for a lock. */
-  execute?(): Task;
   /** The client times out, but leaves the socket open. */
   abandons?: boolean;
   /**
@@ -51,19 +29,10 @@ export type Step = {
   cached?: number;
   /** A rare code path: every `every`th call behaves like this. */
   rarely?: Partial<Step> & { every: number };
-  /** The call is made between BEGIN and COMMIT, and a retry repeats all three. `unchecked` ignores a failed COMMIT. */
-  transaction?: 'checked' | 'unchecked';
   /** A statement that each connection prepares once. A tap cannot name it on a connection that predates the capture. */
   isPrepared?: boolean;
-  stores?: StoredRow;
-  /** Gives the latest row of its request a state, or deletes it. */
-  updates?: { table: string; state: string | null };
-  /** Changes one value of a numeric column. */
-  adds?: Addition;
-  /** Every replica of this service makes the call, except that one in `but` of them is made only once. */
-  onEachReplica?: { of: string; but?: number };
-  /** Further steps whose changes it makes too, in one transaction. */
-  includes?: Step[];
+  /** The queue to which it adds a job. */
+  enqueues?: string;
   /** The callee passes it on to its subscribers. Only a `confirmed` message gets a response. */
   publish?: 'confirmed' | 'one-way';
 };
@@ -79,19 +48,14 @@ export type Subscription = {
   steps?: Step[];
 };
 
-/** A worker that takes the rows of a table as its jobs. A job that fails is handed out again after `retryMs`. */
+/** A worker that polls a queue. A job that fails is handed out again after `retryMs`. */
 export type QueueConsumer = {
   to: string;
   queue: string;
   steps: Step[];
-  acknowledges?: 'first' | 'after';
   retryMs?: number;
   /** How many jobs it takes with one poll, which limits how fast it works through a backlog. */
   batch?: number;
-  /** A finished job keeps its row, with a state. One that its worker never finishes is handed out again after this time. */
-  expiresMs?: number;
-  /** The names of a job's states. */
-  states?: Record<'taken' | 'done' | 'failed', string>;
 };
 
 export type ServiceModel = {
@@ -100,10 +64,6 @@ export type ServiceModel = {
   workMs?: number;
   /** The calls of each request. A service without routes serves any command at once. */
   routes?: Record<string, Step[]>;
-  /** Serves every request in place of `routes`, where calls depend on what was read. Returns a failure's status, or null. */
-  program?(call: (step: Step) => Task<boolean>, mark: number): Task<number | null>;
-  /** The numeric columns that it stores. */
-  numbers?: { name: string; field: string; value: number }[];
   /** The status of a request that succeeds, by route; 200 otherwise. */
   statuses?: Record<string, number>;
   /** One in this many requests of each route fails without any fault. */
@@ -111,10 +71,6 @@ export type ServiceModel = {
   jobs?: { everyMs: number; steps: Step[] }[];
   subscription?: Subscription;
   consumer?: QueueConsumer;
-  /** The further ones are not simulated. They show only in the steps that each of them makes. */
-  replicas?: number;
-  /** It keeps its rows only in memory. */
-  forgets?: boolean;
   /** Its calls carry the id of the request that caused them. */
   isTraced?: boolean;
   /** Each failed call loses one of this many connections for good. */
@@ -150,22 +106,12 @@ export type Overload = {
   addressLagMs: number;
 };
 
-/** `unreadable` names the stores for which Orrery has no password. */
-export type AuditModel = {
-  isMarked: boolean;
-  ignored?: string[];
-  unreadable?: string[];
-  arrivalMs?: number;
-  /** What the steps that prepare each copy do. */
-  steps?: Addition & { to: string };
-};
-
 export type ProjectModel = {
   services: Record<string, ServiceModel>;
   /** Requests from outside. */
   requests: { to: string; command: string; everyMs: number }[];
   overload?: Overload;
   responses?: ResponseModel;
-  /** Set if the user has named the POST requests, so that they are audited. */
-  audit?: AuditModel;
+  /** Set if the user has named the POST requests, so that the run starts and stops them. */
+  sendsWrites?: boolean;
 };

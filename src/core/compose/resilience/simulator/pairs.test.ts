@@ -1,7 +1,7 @@
 /** A sandbox's holds and its judge, against simulated designs. Each has a broken twin. */
 import { describe, expect, test } from 'vitest';
 import { Notes } from '../experiments/experiments.testing.ts';
-import { holdsOf } from '../experiments/points.ts';
+import { holdsOf } from '../experiments/cases/hold-points.ts';
 import type { Point } from '../recording/experiment-events.ts';
 import { BEGIN, COMMIT, insert, remove, runRequests, select, update, type Request } from './transactions.testing.ts';
 

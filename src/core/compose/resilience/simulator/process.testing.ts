@@ -132,9 +132,7 @@ export class Process {
     const coldMs = routes ? machine.coldMs(this.startedMs) : 0;
     yield* clock.sleep((step.takesMs ?? machine.workMs(workMs)) + coldMs + delayMs);
     const fails = failsEvery !== undefined && this.#world.count(`${this.service} ${step.command}`) % failsEvery === 0;
-    if (step.execute) yield* step.execute();
-    const program = this.model.program?.((one) => this.client.perform(one, cause), cause?.id ?? 0);
-    const failure = fails ? 500 : yield* program ?? this.#perform(routes?.[step.command] ?? [], cause);
+    const failure = fails ? 500 : yield* this.#perform(routes?.[step.command] ?? [], cause);
     if (failure === null) this.#world.stores.apply(message);
     if (failure === null && step.publish) publish(this.#world, this, cause);
     const status = failure ?? statuses?.[step.command] ?? 200;

@@ -33,13 +33,13 @@ type Setup = SimulationOptions & { worker?: ServiceModel; isBusy?: boolean };
 function run(loop: Loop, fault: FaultName, { worker, isBusy, intercept = (inputs) => inputs }: Setup = {}) {
   const model: ProjectModel = {
     services: {
-      api: { routes: { 'POST /orders': [{ ...call('db', 'INSERT orders'), stores: { table: 'orders' } }] } },
+      api: { routes: { 'POST /orders': [call('db', 'INSERT orders')] } },
       worker: { jobs: [{ everyMs: 2_000, steps: HEARTBEAT }], ...worker },
       db: { protocol: 'postgres' },
       redis: { protocol: 'redis' },
     },
     requests: [{ to: 'api', command: 'POST /orders', everyMs: 1_000 }],
-    audit: { isMarked: true },
+    sendsWrites: true,
     ...(isBusy && { overload: BUSY }),
   };
   const looping = new Set<Process>();
@@ -93,7 +93,6 @@ describe.each([
   ['a busy', true],
 ])('on %s machine', (_, isBusy) => {
   test.each<[string, FaultName, Loop]>([
-    ['whose lock never expires', 'kill', locking(Infinity)],
     ['whose lock never expires', 'stop', locking(Infinity)],
     ['whose lock never expires', 'refused', locking(Infinity)],
     ['whose loop ends at an error', 'refused', consuming({ pauseMs: Infinity })],
@@ -104,8 +103,7 @@ describe.each([
   });
 
   test.each<[string, FaultName, Loop, ServiceModel?]>([
-    ['whose lock expires after a minute', 'kill', locking(60_000)],
-    ['that loads for minutes', 'kill', consuming(), { loadsMs: isBusy ? 35_000 : 110_000 }],
+    ['whose lock expires after a minute', 'stop', locking(60_000)],
     ['that works through a long batch', 'refused', consuming({ batchMs: 90_000 })],
     ['that does so slowly', 'refused', consuming({ batchMs: 90_000, jobMs: 3_000 })],
     ['that does so without a heartbeat', 'refused', consuming({ batchMs: 90_000 }), { jobs: [] }],

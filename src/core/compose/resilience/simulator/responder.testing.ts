@@ -2,7 +2,7 @@
 import { Pacer } from '../recording/pacer.ts';
 import type { Pace } from '../recording/traffic-events.ts';
 import type { Task } from './clock.testing.ts';
-import type { Cause, Message, Reply } from './network.testing.ts';
+import type { Message, Reply } from './network.testing.ts';
 import type { World } from './world.testing.ts';
 
 export type ResponseModel = {
@@ -14,27 +14,18 @@ export type ResponseModel = {
   leakySlots?: { count: number; isKeptBy: string };
   /** Each read has a constant body. `crossed`: the body that a failed read did not get goes to another. */
   bodies?: 'own' | 'crossed';
-  /**
-   * Reads show the last `UPDATE`, through a cache that `GET` fills and `DEL` empties. With `pageSize`, they list the first
-   * `pageSize` rows instead.
-   */
-  view?: { expiresMs?: number; pageSize?: number };
   /** It responds with 404 for this long after a start. */
   lacksRoutesMs?: number;
 };
 
 export class Responder {
-  writeIntervalMs = 0;
   readonly #world: World;
   readonly #model: ResponseModel | undefined;
   readonly #pacer = new Pacer();
   readonly #sentMs = new Map<number, number>();
-  readonly #cacheHits = new Map<Cause | undefined, number[]>();
   #pace = { gapMs: 0, untilMs: -Infinity };
   #window = { endMs: -Infinity, used: 0 };
   #leaked = 0;
-  #stored: number[] = [];
-  #cache: { value: number[]; untilMs: number } | null = null;
   #unanswered: number | null = null;
 
   constructor(world: World, model: ResponseModel | undefined) {
@@ -44,8 +35,7 @@ export class Responder {
   /** Whether the pace allows a copy of this request now. */
   takeTurn(own: number): boolean {
     const [{ nowMs }, { gapMs, untilMs }] = [this.#world.clock, this.#pace];
-    const isRegularWrite = this.#world.writers.includes(own) && !this.#world.hurried.has(own);
-    const intervalMs = Math.max(gapMs * this.#sentMs.size, isRegularWrite ? this.writeIntervalMs : 0);
+    const intervalMs = gapMs * this.#sentMs.size;
     if (nowMs < Math.max(untilMs, (this.#sentMs.get(own) ?? -Infinity) + intervalMs)) return false;
     this.#sentMs.set(own, nowMs);
     this.#pacer.take(nowMs);
@@ -74,7 +64,6 @@ export class Responder {
     if (model === undefined || cause === undefined) return yield* serving;
     const startMs = clock.nowMs;
     const served = (own === undefined ? null : this.#reject(message)) ?? (yield* serving);
-    if (own === undefined) this.#apply(step.command, cause);
     if (own === undefined || served.status === undefined) return served;
     if (served.status >= 500) this.#leaked += 1;
     const isFailed = model.hasErrorsInBody && served.status >= 500;
@@ -84,7 +73,7 @@ export class Responder {
       ...(isFailed && { isFailed }),
       ...(status === 429 && this.#pacer.mayBeLimited(step.command) && { isThrottled: true as const }),
     };
-    const body = this.#bodyOf(own, cause, served.status === 200);
+    const body = this.#bodyOf(own, served.status === 200);
     if (!writers.includes(own))
       inbox.push({ type: 'read', atMs: clock.nowMs, own, startMs, status, ...flags, ...body });
     return { outcome: isFailed ? 'answered' : served.outcome, status, flags };
@@ -105,24 +94,14 @@ export class Responder {
     return { outcome: 'answered', status: 429 };
   }
 
-  #apply(command: string, cause: Cause): void {
-    const [{ nowMs }, { expiresMs = Infinity, pageSize }] = [this.#world.clock, this.#model?.view ?? {}];
-    if (command.startsWith('UPDATE'))
-      this.#stored = pageSize ? [...this.#stored, cause.id].slice(0, pageSize) : [cause.id];
-    if (command === 'DEL' || nowMs >= (this.#cache?.untilMs ?? 0)) this.#cache = null;
-    if (command !== 'GET') return;
-    this.#cache ??= { value: this.#stored, untilMs: nowMs + expiresMs };
-    this.#cacheHits.set(cause, this.#cache.value);
-  }
-
-  #bodyOf(own: number, cause: Cause, isSuccess: boolean): { body?: number; shown?: number[]; marks?: number } {
-    const { bodies, view } = this.#model ?? {};
+  #bodyOf(own: number, isSuccess: boolean): { body?: number } {
+    const { bodies } = this.#model ?? {};
     if (!isSuccess) {
       if (bodies === 'crossed') this.#unanswered = own;
       return {};
     }
-    const [rows, source] = [this.#cacheHits.get(cause) ?? this.#stored, this.#unanswered ?? own];
+    const source = this.#unanswered ?? own;
     if (source !== own) this.#unanswered = null;
-    return { ...(bodies && { body: source + 1 }), ...(view && { shown: rows.slice(-1), marks: rows.length }) };
+    return bodies ? { body: source + 1 } : {};
   }
 }

@@ -16,7 +16,7 @@ import { needlessRepairs, simulate } from './simulate.testing.ts';
 const timeoutMs = 1_000;
 const SELECT: Step = { to: 'db', command: 'SELECT pages', timeoutMs };
 const EDIT: Step = { to: 'db', command: 'UPDATE pages', write: 'idempotent', timeoutMs };
-const VERSION: Step = { ...EDIT, write: 'once', stores: { table: 'versions' } };
+const VERSION: Step = { ...EDIT, write: 'once' };
 const GET: Step = { to: 'cache', command: 'GET', timeoutMs };
 const DEL: Step = { to: 'cache', command: 'DEL', write: 'idempotent', timeoutMs };
 const ignored = (step: Step): Step => ({ ...step, onError: 'ignore' });
@@ -24,13 +24,12 @@ const ignored = (step: Step): Step => ({ ...step, onError: 'ignore' });
 const project = (routes: Record<string, Step[]>, responses: ResponseModel, api: ServiceModel = {}): ProjectModel => ({
   services: { api: { routes, isTraced: true, ...api }, db: { protocol: 'postgres' }, cache: { protocol: 'redis' } },
   requests: Object.keys(routes).map((command) => ({ to: 'api', command, everyMs: 400 })),
-  audit: { isMarked: true },
+  sendsWrites: true,
   responses,
 });
 const plain = (write: Step, responses: ResponseModel, api?: ServiceModel) =>
   project({ 'GET /page': [SELECT], 'POST /page': [write] }, responses, api);
-const cached = (write: Step[], view: ResponseModel['view'] = {}, get = ignored(GET)) =>
-  project({ 'GET /page': [get, SELECT], 'POST /page': write }, { view });
+const cached = (write: Step[], get = ignored(GET)) => project({ 'GET /page': [get, SELECT], 'POST /page': write }, {});
 const profiles = (bodies: 'own' | 'crossed') => project({ 'GET /ann': [SELECT], 'GET /bob': [SELECT] }, { bodies });
 const run = (model: ProjectModel, fault: FaultName, to = 'db') =>
   simulate(model, { faults: [fault], only: [fault === 'start' ? 'api' : `api -> ${to}`] });
@@ -40,42 +39,11 @@ const FORGETFUL = [VERSION, ignored(DEL)];
 
 test.each<[string, string, ProjectModel, FaultName, string?]>([
   ['reports errors in the body', '', plain(VERSION, IN_BODY), 'refused'],
-  [
-    'reports errors in the body, but not that of its write',
-    'false-success',
-    plain(ignored(VERSION), IN_BODY),
-    'refused',
-  ],
   ['reports errors in the body for good', 'no-recovery', plain(VERSION, IN_BODY, { givesUpAfter: 5 }), 'refused'],
   ['gives a late reply to the next request', 'wrong-response', profiles('crossed'), 'hung'],
   ['gives each request its own reply', '', profiles('own'), 'hung'],
-  ['ignores a failed invalidation', 'wrong-response', cached(FORGETFUL), 'refused', 'cache'],
-  ['ignores an invalidation that was cut', 'wrong-response', cached(FORGETFUL), 'cut', 'cache'],
-  [
-    'ignores a failed invalidation of a list',
-    'wrong-response',
-    cached(FORGETFUL, { pageSize: 999 }),
-    'refused',
-    'cache',
-  ],
-  ['lets a stale entry expire in time', '', cached(FORGETFUL, { expiresMs: 80_000 }), 'refused', 'cache'],
-  ['retries a failed invalidation', '', cached([VERSION, { ...DEL, onError: 'defer' }]), 'refused', 'cache'],
   ['rejects an edit that it cannot invalidate', '', cached([DEL, ...FORGETFUL]), 'refused', 'cache'],
-  ['also rejects reads without its cache', 'cache-needed', cached([DEL, ...FORGETFUL], {}, GET), 'refused', 'cache'],
-  [
-    'has a page that fills up',
-    '',
-    project({ 'GET /page': [SELECT], 'POST /page': FORGETFUL }, { view: { pageSize: 60 } }),
-    'refused',
-    'cache',
-  ],
-  [
-    'loses an edit that no tap can recognize',
-    'wrong-response',
-    plain(ignored({ ...EDIT, write: undefined }), { view: {} }),
-    'refused',
-  ],
-  ['loses a row that its page then lacks', 'false-success', plain(ignored(VERSION), { view: {} }), 'refused'],
+  ['also rejects reads without its cache', 'cache-needed', cached([DEL, ...FORGETFUL], GET), 'refused', 'cache'],
   ['listens before it has routes', 'misleading-status', plain(EDIT, { lacksRoutesMs: 9_000 }), 'start'],
   ['listens once it has routes', '', plain(EDIT, {}), 'start'],
 ])('a service that %s', (_, kinds, model, fault, to) => {
@@ -107,8 +75,7 @@ describe.each([
     expect(replay(events)).toEqual(report);
   });
 
-  test('defects are still found', () => {
-    expect(kindsIn(run(plain(ignored(VERSION), { limit }), 'refused').report)).toEqual(['false-success']);
+  test('a defect is still found', () => {
     expect(kindsIn(run(plain(VERSION, { limit }, { givesUpAfter: 3 }), 'refused').report)).toEqual(['no-recovery']);
   });
 });

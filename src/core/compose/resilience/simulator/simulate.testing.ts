@@ -1,12 +1,11 @@
 /** Drives the real runner against a simulated project. */
 import type { Action } from '../runner/run.ts';
 import { Runner, type Input, type RunnerOptions } from '../runner/runner.ts';
-import { FAULT_NAMES, type FaultName, type RecordedEvent } from '../recording/events.ts';
+import { TRAFFIC_FAULTS, type FaultName, type RecordedEvent } from '../recording/events.ts';
 import { buildReport } from '../result/build-report.ts';
 import type { ResilienceReport } from '../result/report.ts';
 import type { Task } from './clock.testing.ts';
 import type { ProjectModel } from './model.testing.ts';
-import { sendRound } from './rounds.testing.ts';
 import { World } from './world.testing.ts';
 
 const STEP_MS = 250;
@@ -32,16 +31,11 @@ function* execute(world: World, action: Action): Task {
   } else if (action.type === 'heal') {
     for (const trial of action.trial === null ? [...faults.keys()] : [action.trial]) world.heal(trial);
   } else if (action.type === 'restart') {
-    if (action.kills) world.exit(action.service, 137, true);
-    else yield* world.stop(action.service);
+    yield* world.stop(action.service);
     yield* clock.sleep(700);
     world.start(action.service, action.newAddress);
     world.responder.restarted(action.service);
     yield* clock.sleep(world.machine.overload?.addressLagMs ?? 0);
-  } else if (action.type === 'keep-one-replica') {
-    world.keepOneReplica(action.services);
-    yield* clock.sleep(action.forMs);
-    world.keepOneReplica([]);
   } else if (action.type === 'check-health') {
     const results = Object.fromEntries(
       [...world.processes.keys()].map((service) => [service, world.isHealthy(service)]),
@@ -51,16 +45,8 @@ function* execute(world: World, action: Action): Task {
     world.stores.paused.clear();
     for (const own of world.writers) if (!action.requests.includes(own)) world.stores.paused.add(own);
     if (action.requests.length === 0) yield* world.stores.drain();
-  } else if (action.type === 'pace-writes') {
-    world.responder.writeIntervalMs = action.intervalMs;
   } else if (action.type === 'resume-requests') {
     world.responder.resume();
-  } else if (action.type === 'send-burst') {
-    for (let sent = 0; sent < action.count; sent += 1) yield* world.visit(action.request);
-  } else if (action.type === 'send-round') {
-    yield* sendRound(world, action);
-  } else if (action.type === 'count') {
-    world.stores.count(action);
   } else if (action.type === 'describe-workload') {
     world.describeWorkload();
   } else if (action.type === 'hurry') {
@@ -70,7 +56,7 @@ function* execute(world: World, action: Action): Task {
 }
 
 export function simulate(model: ProjectModel, options: SimulationOptions = {}): Simulation {
-  const { seed = 1, faults = FAULT_NAMES, only = [], intercept = (inputs) => inputs } = options;
+  const { seed = 1, faults = TRAFFIC_FAULTS, only = [], intercept = (inputs) => inputs } = options;
   const [world, runner] = [new World(model, seed), new Runner(options)];
   const { clock, inbox } = world;
   const startMs = clock.nowMs;

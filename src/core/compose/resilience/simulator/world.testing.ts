@@ -33,14 +33,15 @@ export class World {
   readonly writers: number[];
   readonly #model: ProjectModel;
   readonly #counts = new Map<unknown, number>();
-  #alone: readonly string[] = [];
 
   constructor(model: ProjectModel, seed: number) {
     const { clock, inbox } = this;
     [this.#model, this.machine] = [model, new Machine(clock, seed, model.overload)];
-    this.writers = model.requests.flatMap(({ command }, own) => (model.audit && command.startsWith('POST') ? own : []));
+    this.writers = model.requests.flatMap(({ command }, own) =>
+      model.sendsWrites && command.startsWith('POST') ? own : [],
+    );
     this.responder = new Responder(this, model.responses);
-    this.stores = new Stores(this, model.audit, this.writers);
+    this.stores = new Stores(this, this.writers);
     for (const service of Object.keys(model.services)) this.#launch(new Process(this, service, 1, -Infinity));
     for (const [own, { everyMs }] of model.requests.entries())
       clock.spawn(
@@ -60,16 +61,6 @@ export class World {
 
   modelOf(service: string): ServiceModel {
     return this.#model.services[service] ?? {};
-  }
-
-  replicasOf(service: string): number {
-    return this.#alone.includes(service) ? 1 : (this.modelOf(service).replicas ?? 1);
-  }
-
-  /** Leaves these services one replica each, and the others all of theirs. */
-  keepOneReplica(services: readonly string[]): void {
-    this.#alone = services;
-    for (const process of this.processes.values()) this.#describe(process);
   }
 
   /** How often this key has been counted, including now. Counts outlast restarts. */
@@ -101,7 +92,6 @@ export class World {
     this.network.closeAll(({ from, to }) => from === service || to === service);
     this.inbox.push({ type: 'exited', atMs: this.clock.nowMs, service, exitCode, isRequested });
     this.#describe(process);
-    this.stores.exited(service);
     if (!isRequested && process.model.restart === 'always')
       this.clock.after(600, () => this.processes.get(service) === process && this.start(service));
   }
@@ -138,7 +128,6 @@ export class World {
     const { restart = 'no', healthCheck, awaited = [] } = model;
     const settings = { restart, stopSignal: 'SIGTERM', graceMs: GRACE_MS, awaited, isThrottled: false };
     const state = { addresses: isAlive && isAddressKnown ? `${service}@${address}` : '', isUp: isAlive };
-    const replicas = this.replicasOf(service);
     this.inbox.push({
       type: 'service',
       atMs: this.clock.nowMs,
@@ -147,7 +136,6 @@ export class World {
         ...settings,
         hasHealthCheck: healthCheck !== undefined,
         ...state,
-        ...(replicas > 1 && { replicas }),
       },
     });
   }
@@ -161,7 +149,7 @@ export class World {
       error: null,
       responses: [{ status: 200, location: null, isLoginRedirect: false }],
     }));
-    if (this.#model.audit) this.inbox.push({ type: 'workload', atMs: this.clock.nowMs, requests, warnings: [] });
+    if (this.#model.sendsWrites) this.inbox.push({ type: 'workload', atMs: this.clock.nowMs, requests, warnings: [] });
   }
 
   /** Sends one copy of a user's request. */

@@ -83,6 +83,16 @@ export const findingTexts: Record<ResilienceMessage['text'], Text> = {
     '{count, plural, =0 {Aucun point faible} one {# point faible} other {# points faibles}}{review, plural, =0 {} other {, # à examiner}}',
     '{count, plural, =0 {Ningún punto débil} one {# punto débil} other {# puntos débiles}}{review, plural, =0 {} other {, # por revisar}}',
   ],
+  'resilience.headline.open': [
+    '{count, plural, one {# earlier weak spot is} other {# earlier weak spots are}} still open',
+    '{count, plural, one {# point faible antérieur reste ouvert} other {# points faibles antérieurs restent ouverts}}',
+    '{count, plural, one {# punto débil anterior sigue abierto} other {# puntos débiles anteriores siguen abiertos}}',
+  ],
+  'resilience.headline.no-other': [
+    'this run has found no other{review, plural, =0 {} other {, # to review}}',
+    'cet essai n’en a pas trouvé d’autre{review, plural, =0 {} other {, # à examiner}}',
+    'esta prueba no ha encontrado otros{review, plural, =0 {} other {, # por revisar}}',
+  ],
   'resilience.headline.review': [
     '{review, plural, one {# weak spot} other {# weak spots}} to review',
     '{review, plural, one {# point faible} other {# points faibles}} à examiner',

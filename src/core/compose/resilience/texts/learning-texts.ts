@@ -22,26 +22,6 @@ export const learningTexts = {
   ],
   'resilience.learn.reaches': ['reaches {names}', 'atteint {names}', 'llega a {names}'],
   'resilience.learn.shallow': ['reaches no other service', 'n’atteint aucun autre service', 'no llega a otro servicio'],
-  'resilience.learn.found': [
-    'marked in {fields}, and found in {places}',
-    'marquée dans {fields}, et retrouvée dans {places}',
-    'marcada en {fields} y encontrada en {places}',
-  ],
-  'resilience.learn.not-found': [
-    'marked in {fields}, but not found in a store',
-    'marquée dans {fields}, mais introuvable dans les bases',
-    'marcada en {fields}, pero no encontrada en ningún almacén',
-  ],
-  'resilience.learn.not-read': [
-    'marked in {fields}, but {store} could not be read: {cause}',
-    'marquée dans {fields}, mais {store} n’a pas pu être lu : {cause}',
-    'marcada en {fields}, pero no se pudo leer {store}: {cause}',
-  ],
-  'resilience.learn.unmarked': [
-    'no text field takes a mark, so it can be counted only in total',
-    'aucun champ de texte n’accepte de marque : elle ne peut être comptée qu’au total',
-    'ningún campo de texto admite una marca, así que solo se puede contar en total',
-  ],
   'resilience.learn.stores': [
     'looks like a read, but changes data: {names}',
     'ressemble à une lecture, mais modifie les données : {names}',
@@ -91,11 +71,6 @@ export const learningTexts = {
     'only one copy can be prepared at a time, so its steps meet the faults too',
     'une seule copie peut être préparée à la fois : ses étapes subissent aussi les pannes',
     'solo se puede preparar una copia a la vez, así que sus pasos también sufren los fallos',
-  ],
-  'resilience.learn.not-passed-on': [
-    'marked in {fields}, but the last step was not seen to store the mark',
-    'marquée dans {fields}, mais la dernière étape ne semble pas enregistrer la marque',
-    'marcada en {fields}, pero no se vio que el último paso guarde la marca',
   ],
   'resilience.learn.not-prepared': [
     'Too few copies of a write were prepared, because {step} failed',
@@ -188,9 +163,9 @@ export const learningTexts = {
     '{port} recibió HTTP/2, y solo se pueden aprender peticiones HTTP/1',
   ],
   'resilience.learn.host': [
-    'Orrery learns only on the published ports of containers. For an application on the host, name its requests, such as “GET localhost:3000/orders”, with curl’s options for a login',
-    'Orrery n’apprend que sur les ports publiés des conteneurs. Pour une application sur l’hôte, indiquez ses requêtes, comme « GET localhost:3000/orders », avec les options de curl pour la session',
-    'Orrery solo aprende en los puertos publicados de los contenedores. Para una aplicación en el host, indique sus peticiones, como «GET localhost:3000/orders», con las opciones de curl para la sesión',
+    'Orrery learns only on the published ports of containers. For an application on the host, let Orrery start it in a copy with --app, or name its requests, such as “GET localhost:3000/orders”',
+    'Orrery n’apprend que sur les ports publiés des conteneurs. Pour une application sur l’hôte, laissez Orrery la lancer dans une copie avec --app, ou indiquez ses requêtes, comme « GET localhost:3000/orders »',
+    'Orrery solo aprende en los puertos publicados de los contenedores. Para una aplicación en el host, deje que Orrery la inicie en una copia con --app, o indique sus peticiones, como «GET localhost:3000/orders»',
   ],
   'resilience.learn.renewed': [
     'The login of the requests was renewed',

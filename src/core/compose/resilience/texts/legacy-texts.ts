@@ -2,6 +2,31 @@
 import type { Text } from '../../../shared/texts.ts';
 
 export const legacyTexts: Record<string, Text> = {
+  'resilience.write.in-doubt': [
+    'these requests record a failure when a call has taken effect and only its response is lost; check that something asks that service later: {names}',
+    'ces requêtes enregistrent un échec quand un appel a pris effet et que seule sa réponse s’est perdue ; vérifiez que ce service est interrogé plus tard : {names}',
+    'estas peticiones registran un fallo cuando una llamada tuvo efecto y solo se perdió su respuesta; compruebe que algo consulta después a ese servicio: {names}',
+  ],
+  'resilience.write.optional': [
+    'after an error, these requests return to a savepoint and succeed without that step; check that it is optional: {names}',
+    'après une erreur, ces requêtes reviennent à un point de sauvegarde et réussissent sans cette étape ; vérifiez qu’elle est facultative : {names}',
+    'tras un error, estas peticiones vuelven a un punto de guardado y tienen éxito sin ese paso; compruebe que es opcional: {names}',
+  ],
+  'resilience.write.gaps': [
+    'a failure of these requests leaves a gap in their numbers; if there must be none, raise the counter in the transaction that stores the row: {names}',
+    'un échec de ces requêtes laisse un trou dans leurs numéros ; s’il ne doit pas y en avoir, incrémentez le compteur dans la transaction qui enregistre la ligne : {names}',
+    'un fallo de estas peticiones deja un hueco en sus números; si no debe haber ninguno, incremente el contador en la transacción que guarda la fila: {names}',
+  ],
+  'resilience.write.raised-again': [
+    'a repeat raises {names} by one again. That is harmless in a version, and wrong in a stock. Let the smoke test also take from that number, or change its row with another request',
+    'une répétition augmente de nouveau {names} de un. C’est sans effet pour une version, mais faux pour un stock. Faites aussi baisser ce nombre dans le test de fumée, ou modifiez sa ligne par une autre requête',
+    'una repetición vuelve a aumentar {names} en uno. Es inocuo en una versión, y erróneo en unas existencias. Haga que la prueba de humo también reduzca ese número, o que cambie su fila con otra petición',
+  ],
+  'resilience.write.remarks': [
+    'differences that are not counted: {names}',
+    'différences non comptées : {names}',
+    'diferencias que no cuentan: {names}',
+  ],
   'resilience.note.failing': [
     'Not tested, since most requests fail without a fault: {edges}',
     'Non testé, car la plupart des requêtes échouent sans panne : {edges}',

@@ -33,21 +33,6 @@ export const replicaTexts: Record<ResilienceMessage['text'], Text> = {
     'Ne laissez qu’un réplica prendre chaque travail : réservez sa ligne (UPDATE … RETURNING, ou SELECT … FOR UPDATE SKIP LOCKED), tenez un verrou consultatif pendant l’exécution, ou consommez par une file ou un groupe de consommateurs.',
     'Deje que solo una réplica tome cada trabajo: reserve su fila (UPDATE … RETURNING, o SELECT … FOR UPDATE SKIP LOCKED), mantenga un bloqueo consultivo durante la ejecución, o consuma mediante una cola o un grupo de consumidores.',
   ],
-  'resilience.weak.unfaulted.replicas': [
-    'Without any fault, {count} of {total} {request} are stored in {places} more often than with one replica of {names}',
-    'Sans aucune panne, {count} {request} sur {total} sont stockés dans {places} plus souvent qu’avec un seul réplica de {names}',
-    'Sin ningún fallo, {count} de {total} {request} se guardan en {places} más veces que con una sola réplica de {names}',
-  ],
-  'resilience.weak.unfaulted.replicas.total': [
-    'Without any fault, {request} moves {places} more often than with one replica of {names}',
-    'Sans aucune panne, {request} modifie {places} plus souvent qu’avec un seul réplica de {names}',
-    'Sin ningún fallo, {request} cambia {places} más veces que con una sola réplica de {names}',
-  ],
-  'resilience.note.one-replica': [
-    '{names} ran with one replica for a moment, to see whether each of them stores the write',
-    '{names} a tourné un instant avec un seul réplica, pour voir si chacun stocke l’écriture',
-    '{names} se ejecutó un momento con una sola réplica, para ver si cada una guarda la escritura',
-  ],
   'resilience.write.alone': [
     'The outcome of {request} depends on the number of replicas, so its other checks ran with one replica of {names}',
     'Le résultat de {request} dépend du nombre de réplicas ; ses autres vérifications ont donc utilisé un seul réplica de {names}',

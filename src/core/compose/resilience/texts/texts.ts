@@ -1,9 +1,12 @@
 /** Messages of a resilience report in English, French and Spanish. Stored reports refer to the keys. Pure. */
 import { translator, type Text } from '../../../shared/texts.ts';
-import { auditTexts } from '../audit/texts.ts';
 import { CLAIMS } from '../claims/claims.ts';
-import { experimentTexts } from '../experiments/texts.ts';
+import { experimentTexts } from '../experiments/report/texts.ts';
+import { auditTexts } from '../legacy/audit-texts.ts';
+import { countTexts } from '../legacy/count-texts.ts';
+import { countedWeaknessTexts } from '../legacy/weakness-texts.ts';
 import type { ResilienceMessage } from '../message.ts';
+import { dataTexts } from './data-texts.ts';
 import { discoveryTexts } from './discovery-texts.ts';
 import { findingTexts } from './finding-texts.ts';
 import { learningTexts } from './learning-texts.ts';
@@ -16,11 +19,15 @@ import { followUpTexts } from './follow-up-texts.ts';
 import { replicaTexts } from './replica-texts.ts';
 import { writeRemedies } from './write-remedies.ts';
 import { trafficTexts } from './traffic-texts.ts';
+import { scriptTexts } from './script-texts.ts';
 
 export const resilienceTexts: Record<ResilienceMessage['text'], Text> = {
   ...Object.fromEntries(CLAIMS.flatMap(({ texts }) => Object.entries(texts))),
   ...trafficTexts,
+  ...dataTexts,
   ...auditTexts,
+  ...countTexts,
+  ...countedWeaknessTexts,
   ...experimentTexts,
   ...preflightTexts,
   ...discoveryTexts,
@@ -31,6 +38,7 @@ export const resilienceTexts: Record<ResilienceMessage['text'], Text> = {
   ...cacheTexts,
   ...followUpTexts,
   ...writeRemedies,
+  ...scriptTexts,
   ...findingTexts,
   ...outsideTexts,
   /** Shows an error message as it is, without translation. */
@@ -210,6 +218,11 @@ export const resilienceTexts: Record<ResilienceMessage['text'], Text> = {
     '{names} (aucune connexion vue)',
     '{names} (ninguna conexión vista)',
   ],
+  'resilience.summary.unreached': [
+    'faults {names} (not selected, or not reached)',
+    'pannes {names} (hors sélection, ou non atteintes)',
+    'fallos {names} (fuera de la selección, o no alcanzados)',
+  ],
   'resilience.summary.faults': [
     'faults {names} (not selected)',
     'pannes {names} (hors sélection)',
@@ -231,6 +244,11 @@ export const resilienceTexts: Record<ResilienceMessage['text'], Text> = {
   'resilience.untested.external': ['leaves the project', 'sort du projet', 'sale del proyecto'],
 
   'resilience.baseline.added': ['not in the baseline', 'absent de la référence', 'no está en la referencia'],
+  'resilience.baseline.not-run': [
+    'a weak spot; the earlier run has no verdict for this check',
+    'un point faible ; le test précédent n’a pas de verdict pour cette vérification',
+    'un punto débil; la prueba anterior no tiene veredicto para esta comprobación',
+  ],
   'resilience.baseline.gone': [
     'the connection was not seen in this run',
     'la connexion n’a pas été vue cette fois',
@@ -247,6 +265,11 @@ export const resilienceTexts: Record<ResilienceMessage['text'], Text> = {
     'Nothing is worse than {file}; checks compared: {compared}',
     'Rien n’est pire que {file} ; vérifications comparées : {compared}',
     'Nada es peor que {file}; comprobaciones comparadas: {compared}',
+  ],
+  'resilience.comparison.open': [
+    '{open, plural, one {# weak spot is} other {# weak spots are}} still open, and no check is worse than {file}; checks compared: {compared}',
+    '{open, plural, one {# point faible reste ouvert} other {# points faibles restent ouverts}}, et aucune vérification n’est pire que {file} ; vérifications comparées : {compared}',
+    '{open, plural, one {# punto débil sigue abierto} other {# puntos débiles siguen abiertos}}, y ninguna comprobación es peor que {file}; comprobaciones comparadas: {compared}',
   ],
   'resilience.comparison.nothing': [
     'Inconclusive: no check could be compared with {file}',

@@ -144,11 +144,6 @@ export const trafficTexts = {
     'L’enregistrement se termine avant le test',
     'La grabación termina antes que la prueba',
   ],
-  'resilience.baseline.new-kind': [
-    'weak spot that the baseline does not know: {kinds}',
-    'point faible inconnu de la référence : {kinds}',
-    'punto débil que la referencia no conoce: {kinds}',
-  ],
   'resilience.comparison.outdated': [
     'it is from an earlier Orrery, so nothing counts as worse until you write it again',
     'elle vient d’un Orrery antérieur : rien ne compte comme pire tant que vous ne l’avez pas réécrite',

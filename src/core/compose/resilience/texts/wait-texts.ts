@@ -38,34 +38,14 @@ export const waitTexts = {
     'en attente du rétablissement de {names}',
     'esperando la recuperación de {names}',
   ],
-  'resilience.wait.backlog': [
-    'waiting for a backlog of {count} writes to reach {place}',
-    'en attente de {count} écritures en file pour {place}',
-    'esperando a que {count} escrituras en cola lleguen a {place}',
-  ],
-  'resilience.wait.writes': [
-    'waiting for the last writes to arrive',
-    'en attente des dernières écritures',
-    'esperando las últimas escrituras',
-  ],
   'resilience.wait.responses': [
     'waiting for the responses to the writes',
     'en attente des réponses aux écritures',
     'esperando las respuestas a las escrituras',
   ],
-  'resilience.wait.pairs': [
-    'sending pairs of {request}, with each call to a store delayed by {time}',
-    'envoi de paires de {request}, chaque appel à un stockage étant retardé de {time}',
-    'enviando pares de {request}, con cada llamada a un almacén retrasada {time}',
-  ],
   'resilience.wait.rate-limit': [
     'waiting until the rate limit accepts {request} again',
     'en attente que la limite de débit accepte de nouveau {request}',
     'esperando a que el límite de tasa vuelva a aceptar {request}',
-  ],
-  'resilience.note.paced': [
-    'Writes reach {place} at only {drained}, so each is sent at {rate}',
-    'Les écritures n’atteignent {place} qu’à {drained} ; chacune est donc envoyée à {rate}',
-    'Las escrituras solo llegan a {place} a {drained}, así que cada una se envía a {rate}',
   ],
 } satisfies Record<string, Text>;

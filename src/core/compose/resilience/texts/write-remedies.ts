@@ -13,6 +13,11 @@ export const writeRemedies: Record<ResilienceMessage['text'], Text> = {
     'La requête continue après une erreur dans sa transaction. Annulez celle-ci, puis faites échouer la requête ou reprenez toute la transaction avec ses données d’origine. Donnez un point de sauvegarde à une étape facultative.',
     'La petición continúa tras un error en su transacción. Reviértala, y después haga fallar la petición o repita toda la transacción con sus datos originales. Use un punto de guardado para un paso opcional.',
   ],
+  'resilience.write.fix.deviation': [
+    'Check the code that handles this error. A retry must begin from fresh values, and a step may be undone only if its transaction has certainly not committed.',
+    'Vérifiez le code qui traite cette erreur. Un nouvel essai doit repartir de valeurs neuves, et une étape ne peut être annulée que si sa transaction n’a certainement pas été validée.',
+    'Revise el código que trata este error. Un reintento debe partir de valores nuevos, y un paso solo puede deshacerse si su transacción no se confirmó con certeza.',
+  ],
   'resilience.write.fix.rerun': [
     'The retry repeats a step that was not rolled back. Roll back before each attempt, and move calls to other services and connections out of the retried block.',
     'La reprise répète une étape qui n’a pas été annulée. Annulez la transaction avant chaque tentative, et sortez du bloc repris les appels à d’autres services et connexions.',
@@ -53,6 +58,16 @@ export const writeRemedies: Record<ResilienceMessage['text'], Text> = {
     'Une instruction ne voit pas ce qu’une autre n’a pas encore validé. Ajoutez une contrainte, ou verrouillez une ligne commune dans une instruction précédente de la même transaction (SELECT … FOR UPDATE).',
     'Una sentencia no ve lo que otra aún no ha confirmado. Añada una restricción, o bloquee una fila común en una sentencia anterior de la misma transacción (SELECT … FOR UPDATE).',
   ],
+  'resilience.write.fix.files': [
+    'A rollback does not reach files. Write a new file before its row is committed, and delete or replace one only afterwards.',
+    'Un rollback n’atteint pas les fichiers. Écrivez un nouveau fichier avant de valider sa ligne, et n’en supprimez ou n’en remplacez un qu’ensuite.',
+    'Un rollback no alcanza los archivos. Escriba un archivo nuevo antes de confirmar su fila, y elimine o sustituya uno solo después.',
+  ],
+  'resilience.write.fix.sqlite-lock': [
+    'In SQLite, take that lock by beginning the transaction with BEGIN IMMEDIATE, before the read.',
+    'Dans SQLite, prenez ce verrou en ouvrant la transaction par BEGIN IMMEDIATE, avant la lecture.',
+    'En SQLite, tome ese bloqueo iniciando la transacción con BEGIN IMMEDIATE, antes de la lectura.',
+  ],
   'resilience.write.fix.final': [
     'A mail or a deletion cannot be rolled back. Store it as a pending step in the transaction (an outbox), and carry it out after the COMMIT.',
     'Un courriel ou une suppression ne s’annule pas. Enregistrez cette étape en attente dans la transaction (une outbox), et exécutez-la après le COMMIT.',
@@ -89,9 +104,9 @@ export const writeRemedies: Record<ResilienceMessage['text'], Text> = {
     'El otro servicio ha actuado, pero la petición registra un fallo sin su identificador. Deshaga esa llamada, o deje la fila pendiente y haga que una tarea consulte al servicio.',
   ],
   'resilience.write.fix.pending': [
-    'The other service has acted, and nothing records that, so a retry acts again. Commit a pending row before the call, and send its id as the Idempotency-Key.',
-    'L’autre service a agi sans que rien ne l’enregistre, et une nouvelle tentative agit de nouveau. Validez une ligne en attente avant l’appel, et envoyez son id comme Idempotency-Key.',
-    'El otro servicio ha actuado y nada lo registra, así que un reintento actúa de nuevo. Confirme una fila pendiente antes de la llamada, y envíe su id como Idempotency-Key.',
+    'The other service has acted, and nothing records that, so a retry acts again. Before the call, commit a pending row that a retry finds again, and send its id as the Idempotency-Key.',
+    'L’autre service a agi sans que rien ne l’enregistre, et une nouvelle tentative agit de nouveau. Avant l’appel, validez une ligne en attente qu’un nouvel essai retrouve, et envoyez son id comme Idempotency-Key.',
+    'El otro servicio ha actuado y nada lo registra, así que un reintento actúa de nuevo. Antes de la llamada, confirme una fila pendiente que un reintento vuelva a encontrar, y envíe su id como Idempotency-Key.',
   ],
   'resilience.write.fix.claim': [
     'The job has marked its row as begun, and nothing has ended that. Retry the job from a durable queue, and let it take over a row that is not done. For a long lease, raise --arrival-timeout.',

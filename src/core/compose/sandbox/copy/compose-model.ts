@@ -33,7 +33,7 @@ export type ServiceModel = {
   network_mode?: string;
   extra_hosts?: string[] | Record<string, unknown>;
   links?: string[];
-  depends_on?: Record<string, { required?: boolean }>;
+  depends_on?: Record<string, { required?: boolean; condition?: string }>;
   healthcheck?: { test?: string[]; disable?: boolean; start_period?: string; start_interval?: string };
   scale?: number;
   deploy?: { replicas?: number; restart_policy?: { condition?: string; max_attempts?: number } | undefined };

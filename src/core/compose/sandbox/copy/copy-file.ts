@@ -1,5 +1,6 @@
 /** Writes the Compose model of a copy. Pure. */
 import { PORTS_LABEL, RESTART_LABEL } from '../../../shared/services/container.ts';
+import type { DataMount } from '../../../shared/services/original.ts';
 import { publishedAddress } from '../../../shared/services/published-address.ts';
 import { mapValues, type ComposeModel, type ServiceModel, type VolumeEntry } from './compose-model.ts';
 import { copyMounts, type CopyMount, type CopyVolume } from './layout.ts';
@@ -21,6 +22,8 @@ export type CopyParts = {
   nameServers: ReadonlyMap<string, string>;
   /** The volumes' folders on the engine's machine, for an engine that cannot mount a part of a volume. */
   mountPoints: ReadonlyMap<string, string> | null;
+  /** By service, its further volumes: for the host's files, and for a database among its own files. */
+  added?: ReadonlyMap<string, readonly DataMount[]>;
   /** Whether the engine can check a container's health more often while it starts. */
   hasStartInterval?: boolean;
 };
@@ -101,6 +104,8 @@ function serviceOf(service: CopiedService, { isAsRunning }: Original, parts: Cop
     labels: {
       ...model.labels,
       ...parts.labels,
+      // A Traefik of the user's finds containers by their labels, and would send the original's requests here.
+      'traefik.enable': 'false',
       [RESTART_LABEL]: restartPolicyOf(model),
       [PORTS_LABEL]: portsLabel(service, parts),
     },
@@ -110,6 +115,9 @@ function serviceOf(service: CopiedService, { isAsRunning }: Original, parts: Cop
     ...(single && hasOwnHostname && { hostname: model.hostname ?? single.hostname }),
     volumes: [
       ...copyMounts(service.mounts, parts.volumes).map((mount) => entryOf(mount, service.model, parts)),
+      ...(parts.added?.get(service.name) ?? []).map((mount) =>
+        entryOf({ ...mount, isOwn: true, isFromImage: service.hostFolder === undefined }, service.model, parts),
+      ),
       ...(model.volumes ?? []).filter((entry) => !isDataEntry(entry)),
     ],
     volumes_from: model.volumes_from?.filter(isCopied) ?? [],

@@ -6,8 +6,8 @@ import { buildFile, copyFile } from './copy-file.ts';
 import { copyMounts, sourcesToCopy, type CopyVolume } from './layout.ts';
 import { missingNetworks } from './networks.ts';
 import { copyPorts } from './ports.ts';
-import { planOf } from './plan.ts';
-import { refusalsOf } from './refusals.ts';
+import { planOf, type Processes } from './plan.ts';
+import { dispensableAmong, hostAccessOf, refusalsOf } from './refusals.ts';
 import { copiedServices, launchOf, type CopiedService, type Original } from './services.ts';
 
 const container = (service: string, facts: Partial<OriginalContainer> = {}): OriginalContainer => ({
@@ -178,6 +178,22 @@ describe('refusals', () => {
     expect(refusals(originalOf({ services: { web, db } }))).toEqual([]);
   });
 
+  test.each<[string, Record<string, ServiceModel>, string[]]>([
+    ['nothing needs it', { web: {}, proxy: { privileged: true } }, ['proxy']],
+    ['the application needs it', { web: { links: ['proxy'] }, proxy: { privileged: true } }, []],
+    [
+      'only another such service needs it',
+      { web: {}, a: { ipc: 'host', links: ['b'] }, b: { ipc: 'host' } },
+      ['a', 'b'],
+    ],
+    ['a needed one needs it', { web: { links: ['a'] }, a: { ipc: 'host', links: ['b'] }, b: { ipc: 'host' } }, []],
+    ['no other would be left', { web: { privileged: true } }, []],
+  ])('a service that reaches the host, if %s', (_, services, leftOut) => {
+    const all = copiedServices(originalOf({ services }));
+    const unsafe = all.filter((one) => hostAccessOf(one).length > 0);
+    expect(dispensableAmong(all, unsafe).map(({ name }) => name)).toEqual(leftOut);
+  });
+
   test('containers that a stop would remove or change, and volumes that cannot be read yet', () => {
     const web: ServiceModel = { volumes: [{ type: 'volume', source: 'nfs', target: '/d' }] };
     const containers = [
@@ -208,8 +224,8 @@ test('the plan names what the copy lacks and a stop loses, and refuses a small d
   ];
   const processes = new Map([
     ...['cache', 'queue', 'plain'].map((id) => [id, { commandLines: ['redis-server *:6379'], execs: [] }] as const),
-    ['db', { commandLines: [], execs: ['artisan'] }] as const,
-  ] as [string, { commandLines: readonly string[]; execs: readonly string[] }][]);
+    ['db', { commandLines: [], execs: [{ command: ['/app/artisan', 'queue:work'], user: '' }] }] as const,
+  ] as [string, Processes][]);
   const plan = (freeBytes: number, canFreeze = true) =>
     planOf(originalOf({ services: {} }, { containers }), [], {
       bytes: 1e9,
@@ -222,7 +238,7 @@ test('the plan names what the copy lacks and a stop loses, and refuses a small d
     'shop is paused while its data is copied, and while Orrery learns requests at its ports: cache, db, plain, queue',
     'The copy of cache starts without what Redis has only in memory',
     'The copy of db starts with an empty tmpfs at /data',
-    'The copy of db starts without artisan, which was started with exec. Its work is not tested',
+    'The copy of db also runs artisan, which was started with exec',
     'The copy of shop takes 1.00 GB, and is deleted afterwards',
   ]);
   expect(plan(2e9).losses).toEqual([]);

@@ -1,6 +1,6 @@
 /** What the user is told before a project is copied. Pure. */
 import { formatBytes } from '../../../shared/format.ts';
-import type { OriginalContainer } from '../../../shared/services/original.ts';
+import type { Exec, OriginalContainer } from '../../../shared/services/original.ts';
 import { message, type ResilienceMessage } from '../../resilience/message.ts';
 import { isUp, type CopiedService, type Original } from './services.ts';
 
@@ -18,7 +18,7 @@ export type CopyPlan = {
 };
 
 /** The command lines of a running container's processes, and the programs that were started in it with `exec`. */
-export type Processes = { commandLines: readonly string[]; execs: readonly string[] };
+export type Processes = { commandLines: readonly string[]; execs: readonly Exec[] };
 
 export type Measurements = {
   bytes: number;
@@ -27,6 +27,8 @@ export type Measurements = {
   /** By the container's id. */
   processes: ReadonlyMap<string, Processes>;
   refusals: ResilienceMessage[];
+  /** The services that the copy does without. */
+  leftOut?: ResilienceMessage[];
 };
 
 /** Room for what the copy writes, and for the original's next start. */
@@ -34,7 +36,7 @@ const SPARE_BYTES = 256e6;
 const SPARE_RATIO = 0.1;
 
 export function planOf(original: Original, services: readonly CopiedService[], measured: Measurements): CopyPlan {
-  const { bytes, freeBytes, canFreeze, processes } = measured;
+  const { bytes, freeBytes, canFreeze, processes, leftOut = [] } = measured;
   const project = original.model.name;
   const running = original.containers.filter(isUp);
   const stops = [...new Set(running.map(({ service }) => service))].sort();
@@ -49,7 +51,10 @@ export function planOf(original: Original, services: readonly CopiedService[], m
         isRandom ? message('resilience.copy.loses-port', { service, port }) : [],
       ),
     ),
-    ...unsaved.map((values) => message('resilience.copy.lacks', values)),
+    ...leftOut,
+    ...unsaved
+      .filter(({ service }) => !leftOut.some(({ values }) => values?.['service'] === service))
+      .map((values) => message(values.kind === 'exec' ? 'resilience.copy.exec' : 'resilience.copy.lacks', values)),
     ...services
       .filter(({ single, containers }) => single === null && containers.length > 0)
       .map(({ name }) => message('resilience.copy.replicas', { service: name })),
@@ -73,7 +78,7 @@ function unsavedIn(container: OriginalContainer, { volumes }: Original, processe
   const lists = {
     tmpfs: [...tmpfs, ...inMemory.map(({ target }) => target)],
     memory: inMemoryStoresOf(container, processes?.commandLines ?? []),
-    exec: processes?.execs ?? [],
+    exec: (processes?.execs ?? []).map(({ command: [program = ''] }) => program.replace(/.*\//, '')),
   };
   return (['tmpfs', 'memory', 'exec'] as const).flatMap((kind) =>
     lists[kind].length === 0 ? [] : { service, kind, what: [...new Set(lists[kind])].join(', ') },

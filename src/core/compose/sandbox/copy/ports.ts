@@ -20,7 +20,7 @@ function portsOf({ model }: CopiedService, container: OriginalContainer | undefi
   const running = (container?.ports ?? [])
     .filter(({ protocol }) => protocol === 'tcp')
     .map(({ target, address, published }) => ({ target, address, original: Number(published) }));
-  if (isAsRunning) return running;
+  if (isAsRunning && container) return running;
   return (model.ports ?? [])
     .filter(({ protocol = 'tcp' }) => protocol === 'tcp')
     .map(({ target, host_ip: address = '', published = '' }) => {

@@ -46,11 +46,43 @@ export function refusalsOf(original: Original, services: readonly CopiedService[
       return isKnown ? [] : message('resilience.copy.stray', { name });
     }),
     ...services.flatMap((one) => [
-      ...unsafeSettings(one.model).map((setting) => message('resilience.copy.setting', { service: one.name, setting })),
-      ...one.mounts.flatMap((mount) => mountRefusals(one.name, mount, original)),
+      ...hostAccessOf(one),
+      ...one.mounts.flatMap((mount) => (mount.kind === 'volume' ? volumeRefusals(one.name, mount, original) : [])),
       ...hostedStores(one, services, original),
     ]),
   ];
+}
+
+/** The settings and mounts through which a service reaches the host. */
+export function hostAccessOf({ name: service, model, mounts }: CopiedService): ResilienceMessage[] {
+  const reachesHost = ({ kind, source, isWritable }: DataMount): boolean =>
+    kind === 'folder' &&
+    (SOCKET_FOLDER.test(source) || (isWritable && SYSTEM_FOLDER.test(source) && !isHarmlessDevice(source)));
+  return [
+    ...unsafeSettings(model).map((setting) => message('resilience.copy.setting', { service, setting })),
+    ...mounts.filter(reachesHost).map(({ source }) => message('resilience.copy.host-mount', { service, source })),
+  ];
+}
+
+const needs = ({ model }: CopiedService, other: string): boolean =>
+  (model.depends_on?.[other] !== undefined && model.depends_on[other].required !== false) ||
+  [model.network_mode, model.pid, model.ipc].includes(`service:${other}`) ||
+  [...(model.links ?? []), ...(model.volumes_from ?? [])].some((one) => one.split(':')[0] === other);
+
+/**
+ * Those of the `unsafe` services that no other needs. One that runs in the host's network keeps its ports while it is paused, and
+ * would serve the smoke test's requests afterwards.
+ */
+export function dispensableAmong(
+  services: readonly CopiedService[],
+  unsafe: readonly CopiedService[],
+): CopiedService[] {
+  const isNeeded = (one: CopiedService): boolean =>
+    (one.model.network_mode === 'host' && one.containers.some(isUp)) ||
+    services.some((other) => !unsafe.includes(other) && needs(other, one.name));
+  const left = unsafe.filter((one) => !isNeeded(one));
+  if (left.length < unsafe.length) return dispensableAmong(services, left);
+  return left.length < services.length ? left : [];
 }
 
 function unsafeSettings(model: ServiceModel): string[] {
@@ -68,13 +100,7 @@ function unsafeSettings(model: ServiceModel): string[] {
   ];
 }
 
-function mountRefusals(service: string, mount: DataMount, original: Original): ResilienceMessage[] {
-  const { kind, source, isWritable } = mount;
-  if (kind === 'folder') {
-    const reachesHost =
-      SOCKET_FOLDER.test(source) || (isWritable && SYSTEM_FOLDER.test(source) && !isHarmlessDevice(source));
-    return reachesHost ? [message('resilience.copy.host-mount', { service, source })] : [];
-  }
+function volumeRefusals(service: string, { source, isWritable }: DataMount, original: Original): ResilienceMessage[] {
   const volume = original.volumes.find(({ name }) => name === source);
   if (volume === undefined) {
     const declared = Object.values(original.model.volumes ?? {}).find(({ name }) => name === source);

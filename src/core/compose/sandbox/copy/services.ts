@@ -30,6 +30,8 @@ export type CopiedService = {
   /** The container whose own files and anonymous volumes are copied. Replicas start without. */
   single: OriginalContainer | null;
   mounts: DataMount[];
+  /** For a command of `--app`, the folder of the host in which it runs. */
+  hostFolder?: string;
 };
 
 export const isUp = ({ state }: OriginalContainer): boolean => state === 'running' || state === 'paused';
@@ -135,8 +137,10 @@ export function namesOf({ name, model, containers }: CopiedService): string[] {
 
 /** Where the host has a service's source files. */
 export const sourceRootsOf = (service: CopiedService | undefined): SourceRoots => ({
-  mounts: (service?.mounts ?? []).flatMap(({ kind, source, target, isWritable }) =>
-    kind === 'folder' ? { source, target, isWritable } : [],
-  ),
+  mounts: service?.hostFolder
+    ? [{ source: service.hostFolder, target: service.hostFolder, isWritable: true }]
+    : (service?.mounts ?? []).flatMap(({ kind, source, target, isWritable }) =>
+        kind === 'folder' ? { source, target, isWritable } : [],
+      ),
   context: service?.model.build?.context ?? null,
 });

@@ -22,6 +22,16 @@ export const copyTexts = {
     'La copie de {service} démarre {kind, select, tmpfs {avec un tmpfs vide dans {what}} memory {sans ce que {what} n’a qu’en mémoire} other {sans {what}, lancé avec exec. Son travail n’est pas testé}}',
     'La copia de {service} se inicia {kind, select, tmpfs {con un tmpfs vacío en {what}} memory {sin lo que {what} solo tiene en memoria} other {sin {what}, que se lanzó con exec. Su trabajo no se prueba}}',
   ],
+  'resilience.copy.exec': [
+    'The copy of {service} also runs {what}, which was started with exec',
+    'La copie de {service} exécute aussi {what}, lancé avec exec',
+    'La copia de {service} también ejecuta {what}, que se lanzó con exec',
+  ],
+  'resilience.copy.left-out': [
+    'The copy runs without {service}, which reaches the host through {what}. No other service depends on it, and it is not tested',
+    'La copie tourne sans {service}, qui accède à l’hôte par {what}. Aucun autre service n’en dépend, et il n’est pas testé',
+    'La copia se ejecuta sin {service}, que accede al host mediante {what}. Ningún otro servicio depende de él, y no se prueba',
+  ],
   'resilience.copy.loses': [
     'Stopping {service} {kind, select, tmpfs {empties its tmpfs at {what}} memory {loses what {what} has only in memory} other {ends {what}, which was started with exec}}',
     'L’arrêt de {service} {kind, select, tmpfs {vide son tmpfs dans {what}} memory {perd ce que {what} n’a qu’en mémoire} other {termine {what}, lancé avec exec}}',
@@ -99,9 +109,14 @@ export const copyTexts = {
     '{name, select, unknown {Otro programa} other {{name}}} usa {target}, y sus escrituras se perderían con la copia. Deténgalo primero',
   ],
   'resilience.copy.host-application': [
-    '{request} goes to a program on this machine, which cannot be copied or kept from the outside. Run it in Compose',
-    '{request} va à un programme de cette machine, qui ne peut être ni copié ni isolé de l’extérieur. Lancez-le dans Compose',
-    '{request} va a un programa de esta máquina, que no se puede copiar ni aislar del exterior. Ejecútelo en Compose',
+    '{request} goes to a program on this machine, which is no part of the copy. Stop it, and let Orrery start it with --app',
+    '{request} va à un programme de cette machine, qui ne fait pas partie de la copie. Arrêtez-le, et laissez Orrery le lancer avec --app',
+    '{request} va a un programa de esta máquina, que no forma parte de la copia. Deténgalo y deje que Orrery lo inicie con --app',
+  ],
+  'resilience.copy.unconfined': [
+    'Orrery can confine an application of the host only on Linux, with Docker 26 or later running as root on the same machine. Run the application in Compose',
+    'Orrery ne peut confiner une application de l’hôte que sous Linux, avec Docker 26 ou plus récent lancé en root sur la même machine. Lancez l’application dans Compose',
+    'Orrery solo puede confinar una aplicación del host en Linux, con Docker 26 o posterior ejecutándose como root en la misma máquina. Ejecute la aplicación en Compose',
   ],
   'resilience.copy.hosted-variable': [
     '{service} uses a store at {host} ({variable}), which is outside the project and cannot be copied',

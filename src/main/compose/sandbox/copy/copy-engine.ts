@@ -6,6 +6,8 @@ import { DockerCopies } from '../../../shared/engine/docker/docker-engine-copies
 import { DockerNetworks } from '../../../shared/engine/docker/docker-engine-networks.ts';
 import { DockerOriginals } from '../../../shared/engine/docker/docker-engine-originals.ts';
 import type { ContainerEngine } from '../../../shared/engine/engine.ts';
+import { startFileClient } from '../../../shared/engine/docker/docker-engine-file-client.ts';
+import type { DataMount } from '#core/shared/services/original.ts';
 
 export type CopyEngine = ReturnType<typeof copyEngine>;
 
@@ -24,6 +26,9 @@ export function copyEngine(engine: ContainerEngine) {
       !(await engine.info()).lacksControlGroups && !(await originals.traits()).isPodman,
     networks: new DockerNetworks(helpers),
     copies: new DockerCopies(helpers),
+    image: helpers.image,
+    fileClient: (mounts: readonly DataMount[], labels: Record<string, string>) =>
+      startFileClient(helpers, mounts, labels),
     copier: <Job extends CopierJob>(job: Job, options: CopierOptions) => runCopier(helpers, job, options),
   };
 }

@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { OrreryError, toOrreryError } from '#protocol/errors.ts';
 import type { HandlersOf } from '#contract/contract.ts';
-import type { CopyRequest, OpenedCopy } from '#contract/copy-schema.ts';
+import type { CopyRequest, OpenedCopy, ScriptSettings } from '#contract/copy-schema.ts';
 import { isEdit, isWithin, type MountScan } from '#core/compose/project/update.ts';
 import { message, type ResilienceMessage } from '#core/compose/resilience/message.ts';
 import { sandboxRefusal } from '#core/compose/sandbox/copy/refusals.ts';
@@ -19,7 +19,7 @@ import type { OpenCopy, OpenProject } from '../../project/open-project.ts';
 import type { Opening, Projects } from '../../project/projects.ts';
 import type { ProjectSession } from '../../project/project-session.ts';
 import { copyEngine } from './copy-engine.ts';
-import { ProjectCopy, type CopyContext } from './project-copy.ts';
+import { ProjectCopy, type CopyContext, type FileAccess } from './project-copy.ts';
 import { untilReady } from './readiness.ts';
 import { checkNotCopied, removeAbandonedCopies } from './restore.ts';
 import { surveyProject, type Survey } from './survey.ts';
@@ -29,7 +29,7 @@ export type CopyServices = { projects: Projects; guard: OutsideGuard; leases: Le
 /** A copy that is opened right after its plan was printed is not measured again. */
 const PLAN_FRESH_MS = 1_000;
 
-const keyOf = ({ project, update = false }: CopyRequest): string => JSON.stringify([project, update]);
+const keyOf = ({ project, update = false, app }: CopyRequest): string => JSON.stringify([project, update, app]);
 
 function refuse(project: string, refusals: readonly ResilienceMessage[]): void {
   if (refusals.length > 0) throw sandboxRefusal(project, refusals);
@@ -42,6 +42,10 @@ export type CopyAccess = {
   blocked: BlockedCalls;
   /** Adds the hosts that the copy could not reach to an error of its start. */
   explain(failure: unknown): unknown;
+  /** See `ProjectCopy`. */
+  startFileClient(services: readonly string[], mirrors: boolean): Promise<FileAccess | null>;
+  /** Leads the `docker` commands of a script to the copy. */
+  scripts(): Promise<ScriptSettings>;
   /** See `Gateway`. */
   openGateway(hasCommand: boolean, signal: AbortSignal): Promise<AbortSignal>;
   closeGateway(): Promise<void>;
@@ -67,6 +71,18 @@ function withBlockedHosts(failure: unknown, { networks }: ProjectCopy): unknown 
   if (!['compose-failed', 'project-unwell'].includes(code) || hosts === '') return failure;
   const reason = `${String(details['reason'])}; the copy could not reach ${hosts}, which --allow-outside would allow`;
   return new OrreryError(code, { ...details, reason });
+}
+
+/** Throws `compose-failed`, to which the application's last error is then added. */
+function checkHostApp({ containers }: ProjectSession, { services, listening }: Survey, late: readonly string[]): void {
+  for (const { name } of services.filter(({ hostFolder }) => hostFolder !== undefined)) {
+    const { node = '', container } = containers.find((one) => one.container.service === name) ?? {};
+    const problem =
+      container?.state !== 'running'
+        ? 'has ended'
+        : late.includes(node) && `does not listen on port ${listening.get(name)}`;
+    if (problem) throw new OrreryError('compose-failed', { reason: `the command of --app ${problem}` });
+  }
 }
 
 export class CopyService {
@@ -197,9 +213,13 @@ export class CopyService {
     const late = await untilReady(session, survey.listening, signal);
     if (late.length > 0) notes.push(message('resilience.copy.not-ready', { names: late.join(', ') }));
     await session.refresh();
+    checkHostApp(session, survey, late);
+    await copy.startExecs(survey);
     this.access = {
-      notes: notes.filter(({ text }) => /\.(?:lacks|not-ready)$/.test(text)),
+      notes: notes.filter(({ text }) => /\.(?:lacks|left-out|not-ready)$/.test(text)),
+      startFileClient: (services, mirrors) => copy.startFileClient(survey, services, mirrors),
       blocked,
+      scripts: () => copy.scripts(survey),
       explain: (failure) => withBlockedHosts(failure, copy),
       openGateway: (hasCommand, aborted) => copy.gateway.open(hasCommand, volumesOf(survey), aborted),
       closeGateway: () => copy.gateway.close(),
@@ -226,7 +246,9 @@ export class CopyService {
     await session.refresh();
     const edits = changed.filter((file) => isEdit(file, []));
     return membersOf(session).flatMap(({ node, container }) => {
-      const mounts = survey.services.find(({ name }) => name === container.service)?.mounts ?? [];
+      const { mounts = [], hostFolder } = survey.services.find(({ name }) => name === container.service) ?? {};
+      // It reads the host's files themselves, so nothing says whether they have changed.
+      if (hostFolder !== undefined) return { node, file: hostFolder };
       const file = edits.find((one) => mounts.some(({ kind, source }) => kind === 'folder' && isWithin(one, source)));
       return file === undefined || container.state !== 'running'
         ? []

@@ -24,6 +24,10 @@ import { OriginalProject } from './original/original-project.ts';
 import { applyRestartPolicies } from './restart-policy.ts';
 import { checkNotCopied, restoreOriginal } from './restore.ts';
 import type { Survey } from './survey.ts';
+import { addedVolumesOf, createOverlays } from './added-volumes.ts';
+import { keepExecs } from './execs.ts';
+import { fileRootsOf, type SharedRoot } from '#core/compose/sandbox/copy/file-roots.ts';
+import { hostMountOf } from '#core/compose/sandbox/copy/host-app.ts';
 
 export type CopyContext = {
   target: CopyEngine;
@@ -32,6 +36,8 @@ export type CopyContext = {
   home: string;
   onProgress(this: void, text: string): void;
 };
+
+export type FileAccess = { roots: SharedRoot[]; process: TapProcess };
 
 /** The lease ends with the process, not with time. */
 const LEASE_MS = 365 * 24 * 3_600_000;
@@ -127,6 +133,7 @@ export class ProjectCopy {
     const images = new Map<string, CopyImage>();
     await settleAll([
       this.#copyVolumes(survey, signal),
+      createOverlays(survey, { target, copy: this.#record, signal }),
       ...services.map(async (one) => images.set(one.name, await this.#imageOf(one, survey))),
     ]);
     const mountPoints = hasSubpaths ? null : this.#mountPoints;
@@ -134,7 +141,8 @@ export class ProjectCopy {
     const hasStartInterval = hasSubpaths && (await compose.isAtLeast(START_INTERVAL_COMPOSE));
     const { list: networks, nameServers, ports } = this.networks;
     const parts = { ...this.#parts, services, images, volumes: this.#volumes, networks, nameServers, ports };
-    this.#write('compose.json', copyFile(original, { ...parts, mountPoints, hasStartInterval }));
+    const added = await addedVolumesOf(survey, images, { target, copy: this.#record, signal });
+    this.#write('compose.json', copyFile(original, { ...parts, added, mountPoints, hasStartInterval }));
   }
 
   /**
@@ -155,6 +163,34 @@ export class ProjectCopy {
     const { times, changed } = await this.#context.target.copier(job, { sources, ...this.#parts, signal });
     this.#lastCopy = times;
     return sources.flatMap(({ source }, index) => changed[index]?.map((file) => source + file) ?? []);
+  }
+
+  startExecs(survey: Survey): Promise<void> {
+    return keepExecs(this.#context.target, this.name, survey, this.#ending.signal);
+  }
+
+  /** For what these services can write; null if that is nothing. With `mirrors`, the copies of the host's folders follow them. */
+  async startFileClient(
+    { services, host }: Survey,
+    names: readonly string[],
+    mirrors: boolean,
+  ): Promise<FileAccess | null> {
+    const { target } = this.#context;
+    // A script's one-off container may mount a folder of the user's.
+    const containers = (await target.originals.containers(this.name)).filter(({ isOneOff }) => !isOneOff);
+    const all = services
+      .filter(({ name }) => names.includes(name))
+      .flatMap(({ name: service, hostFolder }) => {
+        const own = containers.flatMap((one) => (one.service === service ? one.mounts : []));
+        return (host && hostFolder ? [{ ...hostMountOf(this.name, host, hostFolder), hostFolder }] : own).map(
+          (one) => ({
+            ...one,
+            service,
+          }),
+        );
+      });
+    const { roots, mounts } = fileRootsOf(all, mirrors ? this.#volumes : []);
+    return roots.length === 0 ? null : { roots, process: await target.fileClient(mounts, this.#parts.labels) };
   }
 
   async scripts({ original }: Survey): Promise<ScriptSettings> {
@@ -265,7 +301,7 @@ export class ProjectCopy {
         this.#built.has(other) &&
         (other === name || (model.image && original.model.services[other]?.image === model.image)),
     );
-    const wanted = original.isAsRunning ? (first?.imageName ?? '') : (this.#built.get(builder ?? '') ?? inFile);
+    const wanted = original.isAsRunning && first ? first.imageName : (this.#built.get(builder ?? '') ?? inFile);
     const [current, base] = await Promise.all([originals.image(wanted), first ? originals.image(first.imageId) : null]);
     const isSame = current !== null && current.layers === base?.layers;
     if (single === null || single.state === 'created' || !(isSame || original.isAsRunning))

@@ -26,7 +26,9 @@ export async function untilReady(
     if (addresses.length === 0) return false;
     const [ports, expected] = [session.taps.listeningPorts(node), listening.get(service)];
     if (ports === null) return true;
-    if (expected !== undefined) return expected.some((port) => port < EPHEMERAL_PORTS_FROM && !ports.includes(port));
+    const isFixed = (port: number): boolean =>
+      port < EPHEMERAL_PORTS_FROM || facts.ports.some((one) => one.container === port);
+    if (expected !== undefined) return expected.some((port) => isFixed(port) && !ports.includes(port));
     return !published.aborted && ports.length === 0 && facts.ports.some(({ protocol }) => protocol === 'tcp');
   };
   for (;;) {

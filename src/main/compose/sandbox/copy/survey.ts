@@ -7,14 +7,17 @@ import { message, type ResilienceMessage } from '#core/compose/resilience/messag
 import { readModel, withServices, type ComposeModel } from '#core/compose/sandbox/copy/compose-model.ts';
 import { isHarmlessDevice, sourcesToCopy, type CopyVolume, type Source } from '#core/compose/sandbox/copy/layout.ts';
 import { isRedis, planOf, type CopyPlan, type Processes } from '#core/compose/sandbox/copy/plan.ts';
-import { isStorePort, refusalsOf } from '#core/compose/sandbox/copy/refusals.ts';
+import { dispensableAmong, hostAccessOf, isStorePort, refusalsOf } from '#core/compose/sandbox/copy/refusals.ts';
 import { copiedServices, isUp, type CopiedService, type Original } from '#core/compose/sandbox/copy/services.ts';
-import type { DataMount, OriginalContainer } from '#core/shared/services/original.ts';
+import type { DataMount, Exec, OriginalContainer } from '#core/shared/services/original.ts';
 import { hostPathOf } from '../../project/changed-mounts.ts';
 import type { ComposeRunner, RunTarget } from '../../project/compose-runner.ts';
 import type { ProjectLocation } from '../../project/compose-tool.ts';
 import { locationOf, resolveProject, stateBefore } from '../../project/find-project.ts';
 import type { CopyEngine } from './copy-engine.ts';
+import { hostFactsOf } from './host-facts.ts';
+import { databaseFoldersIn } from '#core/compose/sandbox/copy/file-roots.ts';
+import { hostServicesOf, type HostApp, type HostFacts } from '#core/compose/sandbox/copy/host-app.ts';
 
 export type SurveyContext = { target: CopyEngine; compose: ComposeRunner; signal: AbortSignal };
 export type Survey = {
@@ -26,6 +29,11 @@ export type Survey = {
   listening: Map<string, number[]>;
   /** The running containers of Redis or Valkey. */
   keyStores: OriginalContainer[];
+  /** By service, the programs that `exec` has started in it, and the folders among its own files that may hold a database. */
+  execs: Map<string, readonly Exec[]>;
+  databaseFolders: Map<string, string[]>;
+  /** Null without `--app`. */
+  host: HostFacts | null;
   plan: CopyPlan;
 };
 
@@ -34,7 +42,7 @@ export type Survey = {
  * @param copied the original's containers as they were when the open copy was made
  */
 export async function surveyProject(
-  { project, update = false }: CopyRequest,
+  { project, update = false, app }: CopyRequest,
   context: SurveyContext,
   copied?: OriginalContainer[],
 ): Promise<Survey> {
@@ -60,10 +68,24 @@ export async function surveyProject(
   if (missing !== null) throw new OrreryError('bad-usage', { reason: missing });
   const [volumes, networks] = await Promise.all([target.originals.volumes(), target.originals.networks()]);
   const original = { model, containers, volumes, networks, isAsRunning: running.length > 0 && !update };
-  return {
+  const survey = {
     place,
     ...(await examine(original, copied ? [] : containers.filter(({ state }) => state === 'running'), context)),
   };
+  return app
+    ? withHostApp(survey, { folder: place.folder, env: process.env as HostApp['env'], ...app }, target)
+    : survey;
+}
+
+async function withHostApp(survey: Survey, given: HostApp, target: CopyEngine): Promise<Survey> {
+  const { plan, services, original, listening } = survey;
+  if (process.platform !== 'linux' || !(await target.originals.sharesFiles()))
+    return { ...survey, plan: { ...plan, refusals: [...plan.refusals, message('resilience.copy.unconfined')] } };
+  const app = { ...given, folder: realpathSync(given.folder) };
+  const host = hostFactsOf(app, await target.image());
+  const added = hostServicesOf(app, host, services, original.isAsRunning);
+  const awaited = added.slice(0, 1).map(({ name }): [string, number[]] => [name, [app.port]]);
+  return { ...survey, host, services: [...services, ...added], listening: new Map([...listening, ...awaited]) };
 }
 
 /** A variable that the files require may have been set only for `up`. A container that was given it still knows it. */
@@ -83,12 +105,28 @@ async function readFiles(
   }
 }
 
+/** `leftOut` has a note for each service that reaches the host, and that no other needs. */
+function servicesToCopy(original: Original): { services: CopiedService[]; leftOut: ResilienceMessage[] } {
+  const all = copiedServices(original).map((one) => ({ ...one, mounts: one.mounts.map(resolveFolder) }));
+  const accessOf = (one: CopiedService): ResilienceMessage[] => [...hostAccessOf(one), ...specialFiles(one)];
+  const dispensable = dispensableAmong(
+    all,
+    all.filter((one) => accessOf(one).length > 0),
+  );
+  const services = all.filter((one) => !dispensable.includes(one));
+  const leftOut = dispensable.map((one) => {
+    const { setting, source } = accessOf(one)[0]?.values ?? {};
+    return message('resilience.copy.left-out', { service: one.name, what: String(setting ?? source) });
+  });
+  return { services, leftOut };
+}
+
 async function examine(
   original: Original,
   running: readonly OriginalContainer[],
   { target, signal }: SurveyContext,
 ): Promise<Omit<Survey, 'place'>> {
-  const services = copiedServices(original).map((one) => ({ ...one, mounts: one.mounts.map(resolveFolder) }));
+  const { services, leftOut } = servicesToCopy(original);
   const refusals = [...refusalsOf(original, services), ...services.flatMap(specialFiles)];
   const exists = ({ kind, source }: Source): boolean =>
     kind === 'volume'
@@ -104,7 +142,10 @@ async function examine(
           exists,
         );
   const present = copied.filter(exists);
-  const [measured, layers, sockets, processes] = await Promise.all([
+  const foldersOf = async ({ name, single }: CopiedService) =>
+    [name, single === null ? [] : databaseFoldersIn(await target.originals.ownFiles(single.id))] as const;
+  const [folders, measured, layers, sockets, processes] = await Promise.all([
+    Promise.all(services.map(foldersOf)),
     target.copier({ kind: 'measure' }, { sources: present, signal }),
     Promise.all(services.map(async ({ single }) => (single === null ? 0 : target.originals.layerBytes(single.id)))),
     Promise.all(running.filter(hasOwnNetwork).map((container) => socketsOf(container, original, { target, signal }))),
@@ -121,17 +162,34 @@ async function examine(
     freeBytes: measured.freeBytes,
     canFreeze: await target.canFreeze(),
     processes,
-    refusals: [...refusals, ...sockets.flatMap((one) => one.refusals)],
+    leftOut,
+    refusals: [
+      ...refusals,
+      ...sockets.flatMap((one) => (services.some(({ name }) => name === one.service) ? one.refusals : [])),
+    ],
   });
-  // A port may be that of a program from `exec`, which the copy lacks.
+  // A port may be that of a program from `exec`, which starts only once the copy is ready.
   const awaited = sockets.filter(({ id }) => processes.get(id)?.execs.length === 0);
   const listening = new Map(awaited.map((one) => [one.service, one.listening]));
   const keyStores = running.filter(({ id }) => processes.get(id)?.commandLines.some(isRedis));
-  return { original, services, sources, listening, keyStores, plan };
+  const execs = new Map(
+    services.map(({ name, containers: [first] }) => [name, processes.get(first?.id ?? '')?.execs ?? []]),
+  );
+  return {
+    original,
+    services,
+    sources,
+    listening,
+    keyStores,
+    execs,
+    databaseFolders: new Map(folders),
+    host: null,
+    plan,
+  };
 }
 
 const processesIn = async (container: OriginalContainer, { docker, originals }: CopyEngine): Promise<Processes> => ({
-  commandLines: await docker.commandLines(container.id, container.id).catch(() => []),
+  commandLines: await docker.processes.commandLines(container.id, container.id).catch(() => []),
   execs: await originals.execs(container),
 });
 

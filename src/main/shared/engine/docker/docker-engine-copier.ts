@@ -20,11 +20,18 @@ export type CopierOptions = {
 };
 
 /** To read every file, and to give its copy the same owner and mode. */
-const CAPABILITIES = ['DAC_OVERRIDE', 'CHOWN', 'FOWNER', 'FSETID'];
+export const CAPABILITIES = ['DAC_OVERRIDE', 'CHOWN', 'FOWNER', 'FSETID'];
 
 /** Without `NoCopy`, the engine would fill an empty volume from the image. */
 export const volumeMount = (Source: string, Target: string, ReadOnly: boolean): Docker.MountSettings =>
   ({ Type: 'volume', Source, Target, ReadOnly, VolumeOptions: { NoCopy: true } }) as Docker.MountSettings;
+
+export const mountOf = (
+  { kind, source }: Pick<DataMount, 'kind' | 'source'>,
+  Target: string,
+  ReadOnly: boolean,
+): Docker.MountSettings =>
+  kind === 'volume' ? volumeMount(source, Target, ReadOnly) : { Type: 'bind', Source: source, Target, ReadOnly };
 
 /** Throws `sandbox-failed`, such as for a full disk. */
 export async function runCopier<Job extends CopierJob>(
@@ -34,12 +41,7 @@ export async function runCopier<Job extends CopierJob>(
 ): Promise<CopierResults[Job['kind']]> {
   const Mounts = sources.flatMap(({ kind, source, name }, index): Docker.MountSettings[] => {
     const [from, to] = [`${COPIER_FOLDERS.from}/${index}`, `${COPIER_FOLDERS.to}/${index}`];
-    return [
-      kind === 'volume'
-        ? volumeMount(source, from, true)
-        : { Type: 'bind', Source: source, Target: from, ReadOnly: true },
-      ...(name === undefined ? [] : [volumeMount(name, to, false)]),
-    ];
+    return [mountOf({ kind, source }, from, true), ...(name === undefined ? [] : [volumeMount(name, to, false)])];
   });
   const rights = { NetworkMode: beside === undefined ? 'none' : `container:${beside}`, CapAdd: CAPABILITIES };
   const base = tapOptions('copier', await image(), { ...helperLabels, ...labels }, { arguments: [], rights });

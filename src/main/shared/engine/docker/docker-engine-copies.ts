@@ -5,7 +5,7 @@
 import type Docker from 'dockerode';
 import { OrreryError } from '#protocol/errors.ts';
 import { COMPOSE_LABELS } from '#core/shared/services/container.ts';
-import type { Endpoint } from '#core/shared/services/original.ts';
+import type { Endpoint, Exec } from '#core/shared/services/original.ts';
 import { settleAll } from '../concurrency.ts';
 import type { TapProcess } from '../tap-host.ts';
 import { volumeMount } from './docker-engine-copier.ts';
@@ -128,6 +128,27 @@ export class DockerCopies {
     const { docker, call } = this.#helpers.client;
     await call(docker.createVolume({ Name, Labels: { ...copyLabels(copy), ...labels } }));
     return (await call(docker.getVolume(Name).inspect())).Mountpoint;
+  }
+
+  /** A volume that shows a file system of the engine's machine, and keeps every change in the volume `<Name>-upper`. */
+  async createOverlay(copy: CopyRef, Name: string, folder: string): Promise<void> {
+    const { docker, call } = this.#helpers.client;
+    const [upper, work] = await Promise.all(
+      ['upper', 'work'].map((part) => this.createVolume(copy, `${Name}-${part}`)),
+    );
+    const DriverOpts = {
+      type: 'overlay',
+      device: 'overlay',
+      o: `lowerdir=${folder},upperdir=${upper},workdir=${work}`,
+    };
+    await call(docker.createVolume({ Name, Labels: copyLabels(copy), DriverOpts }));
+  }
+
+  /** Starts a program in a running container, and leaves it running. */
+  async exec(id: string, { command: Cmd, user: User }: Exec): Promise<void> {
+    const { docker, call } = this.#helpers.client;
+    const exec = await call(docker.getContainer(id).exec({ Cmd, User }), { node: id });
+    (await call(exec.start({ Detach: true }), { node: id })).resume();
   }
 
   /** Saves a stopped or paused container's own files as an image, which only reads them. */

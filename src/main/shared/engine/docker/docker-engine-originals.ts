@@ -1,9 +1,11 @@
 /** Reads what a copy has to know of a project's containers, images, volumes and networks. Changes nothing. */
+import { hostname } from 'node:os';
 import type Docker from 'dockerode';
 import { COMPOSE_LABELS } from '#core/shared/services/container.ts';
 import type {
   DataMount,
   Endpoint,
+  Exec,
   ImageFacts,
   Launch,
   NetworkFacts,
@@ -19,6 +21,7 @@ import { nullIfUnknown } from './docker-errors.ts';
 const SIZE_LIMIT_MS = 600_000;
 /** The first version of Docker's API that can mount a part of a volume. Podman's ignores the option. */
 const SUBPATH_API = '1.45';
+const DELETED = 2;
 const DEFAULT_HEALTH_INTERVAL_NS = 30e9;
 
 export type EngineTraits = { hasSubpaths: boolean; isDesktop: boolean; isPodman: boolean };
@@ -72,15 +75,20 @@ export class DockerOriginals {
     return new Map(owners);
   }
 
-  /** The names of the programs that run in a container through `exec`, other than its health check. */
-  async execs({ execs, healthTest }: OriginalContainer): Promise<string[]> {
+  /** The programs that run in a container through `exec`, other than its health check. */
+  async execs({ execs, healthTest }: OriginalContainer): Promise<Exec[]> {
     const { docker, call } = this.#client;
     // One that has just ended is unknown.
     const inspected = await Promise.all(execs.map((id) => call(docker.getExec(id).inspect()).catch(() => null)));
     return inspected.flatMap((exec) => {
       if (!exec?.Running) return [];
-      const { entrypoint, arguments: words } = exec.ProcessConfig;
-      return (words.at(-1) ?? entrypoint) === healthTest.at(-1) ? [] : entrypoint.replace(/.*\//, '');
+      // Docker leaves an empty user out.
+      const {
+        entrypoint,
+        arguments: words,
+        user = '',
+      } = exec.ProcessConfig as Omit<typeof exec.ProcessConfig, 'user'> & { user?: string };
+      return (words.at(-1) ?? entrypoint) === healthTest.at(-1) ? [] : { command: [entrypoint, ...words], user };
     });
   }
 
@@ -97,6 +105,23 @@ export class DockerOriginals {
     const listing = docker.listContainers({ all: true, size: true, filters: { id: [id] } });
     const [container] = await call<object[]>(listing, { limitMs: SIZE_LIMIT_MS });
     return (container as { SizeRw?: number } | undefined)?.SizeRw ?? 0;
+  }
+
+  /** The files that a container has added or changed outside its mounts. */
+  async ownFiles(id: string): Promise<string[]> {
+    const { docker, call } = this.#client;
+    const changes = await call<{ Path: string; Kind: number }[] | Buffer>(docker.getContainer(id).changes(), {
+      limitMs: SIZE_LIMIT_MS,
+    });
+    // Without any change Docker responds with `null`, which dockerode leaves unparsed.
+    return (Array.isArray(changes) ? changes : []).flatMap(({ Path, Kind }) => (Kind === DELETED ? [] : Path));
+  }
+
+  /** Whether the engine can mount any file system of this machine as an overlay. */
+  async sharesFiles(): Promise<boolean> {
+    const { docker, call } = this.#client;
+    const { Name, SecurityOptions } = await call<{ Name: string; SecurityOptions?: string[] }>(docker.info());
+    return Name === hostname() && !/rootless|userns/.test(String(SecurityOptions)) && (await this.traits()).hasSubpaths;
   }
 
   async traits(): Promise<EngineTraits> {

@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream';
 import { expect, test } from 'vitest';
 import type { DockerClient } from './docker-engine-client.ts';
-import { commandLinesIn } from './docker-engine-processes.ts';
+import { DockerProcesses } from './docker-engine-processes.ts';
 
 test.each([
   [
@@ -17,5 +17,5 @@ test.each([
     exec: async () => ({ start: async () => Readable.from([output]) }),
   };
   const client = { docker: { getContainer: () => container }, call: (response: unknown) => response };
-  expect(await commandLinesIn(client as unknown as DockerClient, 'db', '1')).toEqual(expected);
+  expect(await new DockerProcesses(client as unknown as DockerClient).commandLines('db', '1')).toEqual(expected);
 });

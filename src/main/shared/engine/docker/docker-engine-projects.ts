@@ -10,7 +10,7 @@ import type { ProjectLeftovers } from '#core/shared/services/project.ts';
 import type { DockerClient } from './docker-engine-client.ts';
 import { runHook } from './docker-engine-hooks.ts';
 import { nullIfUnknown, ignoreNotModified } from './docker-errors.ts';
-import { commandLinesIn, outputIn, processesIn, type ContainerProcess } from './docker-engine-processes.ts';
+import { DockerProcesses } from './docker-engine-processes.ts';
 import { addressesIn, readContainer, readProjects } from './docker-engine-project-container.ts';
 import { STORE_CLIENT_LABEL } from './docker-engine-store-clients.ts';
 import { containerEvents, dockerLogs, dockerStats, untilAborted, wasOomKilled } from './docker-engine-streams.ts';
@@ -61,10 +61,12 @@ export const isHelper = (labels: Record<string, string>): boolean =>
 const LEAVES_STATE = /^(?:exec|top|attach|detach|resize|archive-path|extract-to-dir)/;
 
 export class DockerProjects {
+  readonly processes: DockerProcesses;
   readonly #client: DockerClient;
   readonly #hasControlGroups: () => Promise<boolean>;
 
   constructor(client: DockerClient, hasControlGroups: () => Promise<boolean>) {
+    this.processes = new DockerProcesses(client);
     this.#client = client;
     this.#hasControlGroups = hasControlGroups;
   }
@@ -226,6 +228,11 @@ export class DockerProjects {
     }
   }
 
+  /** Resolves when the container next gets a signal. Podman may not report that of a stop. */
+  async untilSignalled(id: string, signal: AbortSignal, onListening: () => void): Promise<void> {
+    await containerEvents(this.#client, { event: ['kill'], container: [id] }, signal, onListening).next();
+  }
+
   /**
    * Kills, stops, starts, restarts, pauses or unpauses a container. Resolves with false if it was already in that state.
    * Throws `unknown-node`, `engine-failed`, `engine-unavailable`.
@@ -289,18 +296,6 @@ export class DockerProjects {
     const { ExitCode: code, Running: isRunning } = await call(exec.inspect(), { node });
     // Podman reports exit code 0 for a command that is still running.
     return code === 0 && !isRunning;
-  }
-
-  commandLines(node: string, id: string): Promise<string[]> {
-    return commandLinesIn(this.#client, node, id);
-  }
-
-  processes(node: string, id: string): Promise<ContainerProcess[]> {
-    return processesIn(this.#client, node, id);
-  }
-
-  readOutput(node: string, id: string, command: string[]): Promise<string> {
-    return outputIn(this.#client, node, id, command);
   }
 
   /** Unpauses the given containers; returns how many were paused. */

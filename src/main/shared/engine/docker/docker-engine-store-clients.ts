@@ -9,7 +9,7 @@ import { extract } from 'tar-stream';
 import { OrreryError } from '#protocol/errors.ts';
 import type { ContainerLaunch } from '#core/shared/services/container.ts';
 import type { TapProcess } from '../tap-host.ts';
-import { commandLinesIn } from './docker-engine-processes.ts';
+import { DockerProcesses } from './docker-engine-processes.ts';
 import { addressesIn } from './docker-engine-project-container.ts';
 import { LOW_MEMORY_FLAGS, startOrRemove, tapOptions, type DockerTapsOptions } from './docker-engine-taps.ts';
 
@@ -88,7 +88,7 @@ export class DockerStoreClients {
   }
 
   processes(id: string): Promise<string[]> {
-    return commandLinesIn(this.#options.client, id, id);
+    return new DockerProcesses(this.#options.client).commandLines(id, id);
   }
 
   /**

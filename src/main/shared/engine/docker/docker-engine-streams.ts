@@ -40,7 +40,7 @@ export async function* dockerEvents(
 /** Streams the engine's events of containers, which come as one JSON object per line. */
 export function containerEvents(
   { docker, call }: DockerClient,
-  filters: { label?: string[]; event?: string[] },
+  filters: { label?: string[]; event?: string[]; container?: string[] },
   signal: AbortSignal,
   onListening?: () => void,
 ): AsyncGenerator<RawEvent> {

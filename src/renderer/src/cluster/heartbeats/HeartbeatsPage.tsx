@@ -172,7 +172,7 @@ function MemberTable({ members }: { members: readonly NodeSnapshot[] }) {
           cell: missedBy,
         },
         gaugeOf('suspect', t('heartbeats.phi-route')),
-        gaugeOf('dead', t('heartbeats.phi-dead')),
+        { ...gaugeOf('dead', t('heartbeats.phi-dead')), hideWhenNarrow: true },
       ]}
     />
   );

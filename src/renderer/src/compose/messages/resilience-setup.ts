@@ -3,11 +3,6 @@ import type { Messages } from '../../shared/messages/i18n.ts';
 
 export const resilienceSetup = {
   'resilience.example.orders': ['Find a double payment', 'Trouver un double paiement', 'Encontrar un pago doble'],
-  'resilience.example.tickets': [
-    'Find a double booking',
-    'Trouver une double réservation',
-    'Encontrar una reserva doble',
-  ],
   'resilience.example-hint': ['in the example {name}', 'dans l’exemple {name}', 'en el ejemplo {name}'],
   'resilience.new': ['New test', 'Nouveau test', 'Nueva prueba'],
   'resilience.step.use': ['Use your application', 'Utilisez votre application', 'Use su aplicación'],
@@ -119,22 +114,6 @@ export const resilienceSetup = {
     '{count, plural, one {# connection} other {# connections}}',
     '{count, plural, one {# connexion} other {# connexions}}',
     '{count, plural, one {# conexión} other {# conexiones}}',
-  ],
-  'resilience.reads': ['Count writes with', 'Compter les écritures avec', 'Contar las escrituras con'],
-  'resilience.reads-hint': [
-    'A lookup, if Orrery cannot read the store.',
-    'Une requête qui trouve une écriture, si Orrery ne peut pas lire le stockage.',
-    'Una petición que encuentra una escritura, si Orrery no puede leer el almacén.',
-  ],
-  'resilience.reads-need-mark': [
-    'To count writes, a request to repeat must contain {mark}.',
-    'Pour compter les écritures, une requête à répéter doit contenir {mark}.',
-    'Para contar las escrituras, una petición que repetir debe contener {mark}.',
-  ],
-  'resilience.reads-again': [
-    'Enter the request that counted the writes again: it was not saved.',
-    'Saisissez à nouveau la requête qui comptait les écritures : elle n’a pas été enregistrée.',
-    'Vuelva a introducir la petición que contaba las escrituras: no se guardó.',
   ],
   'resilience.ignored': ['Destinations to ignore', 'Destinations à ignorer', 'Destinos que ignorar'],
   'resilience.ignored-hint': [

@@ -20,6 +20,11 @@ export const resilienceWrites = {
     'Ce projet ne peut pas être copié : seules ses pannes peuvent être testées, sur le projet lui-même.',
     'Este proyecto no se puede copiar, así que solo se pueden probar sus caídas, en el propio proyecto.',
   ],
+  'resilience.on-copy.abandoned': [
+    'Learning ended when the window was reloaded or closed. Since then, your requests have not reached the sandbox.',
+    'L’apprentissage a pris fin au rechargement ou à la fermeture de la fenêtre. Depuis, vos requêtes n’atteignent plus le bac à sable.',
+    'El aprendizaje terminó al recargar o cerrar la ventana. Desde entonces, sus peticiones no llegan al entorno aislado.',
+  ],
   'resilience.on-copy.start': ['Start the sandbox', 'Démarrer le bac à sable', 'Iniciar el entorno aislado'],
   'resilience.on-copy.again': ['Learn new writes', 'Apprendre de nouvelles écritures', 'Aprender nuevas escrituras'],
   'resilience.on-copy.opening': [
@@ -36,6 +41,23 @@ export const resilienceWrites = {
     'The sandbox cannot write to your data.',
     'Le bac à sable ne peut pas écrire dans vos données.',
     'El entorno aislado no puede escribir en sus datos.',
+  ],
+  'resilience.on-copy.app': [
+    'The application runs on this machine, outside Compose',
+    'L’application tourne sur cette machine, hors de Compose',
+    'La aplicación se ejecuta en esta máquina, fuera de Compose',
+  ],
+  'resilience.on-copy.app-commands': ['Commands', 'Commandes', 'Comandos'],
+  'resilience.on-copy.app-text': [
+    'One in each line, with the server first. They run inside the sandbox, in the project’s folder.',
+    'Une par ligne, le serveur en premier. Elles s’exécutent dans le bac à sable, dans le dossier du projet.',
+    'Uno por línea, con el servidor primero. Se ejecutan dentro del entorno aislado, en la carpeta del proyecto.',
+  ],
+  'resilience.on-copy.app-port': ['Port of the server', 'Port du serveur', 'Puerto del servidor'],
+  'resilience.on-copy.app-port-needed': [
+    'Enter a port from 1 to 65535',
+    'Saisissez un port de 1 à 65535',
+    'Escriba un puerto de 1 a 65535',
   ],
   'resilience.on-copy.allow-outside': [
     'Let the sandbox call the outside, such as real mail or payment providers',
@@ -97,6 +119,36 @@ export const resilienceWrites = {
     'L’écriture est retenue pendant qu’une autre écriture sur la même table s’exécute.',
     'La escritura se retiene mientras se ejecuta otra escritura en la misma tabla.',
   ],
+  'resilience.writes.hint.refused': [
+    'One of the write’s connections is refused until after the response.',
+    'Une des connexions de l’écriture est refusée jusqu’après la réponse.',
+    'Una de las conexiones de la escritura se rechaza hasta después de la respuesta.',
+  ],
+  'resilience.writes.hint.hung': [
+    'One of the write’s calls waits until its caller times out, and is then delivered.',
+    'Un des appels de l’écriture attend que son délai expire, puis il est livré.',
+    'Una de las llamadas de la escritura espera hasta agotar su tiempo, y después se entrega.',
+  ],
+  'resilience.writes.hint.stop': [
+    'The service gets SIGTERM between two steps of the write, or during its job.',
+    'Le service reçoit SIGTERM entre deux étapes de l’écriture, ou pendant sa tâche.',
+    'El servicio recibe SIGTERM entre dos pasos de la escritura o durante su tarea.',
+  ],
+  'resilience.writes.hint.restarted': [
+    'Redis or the broker restarts while the write’s job waits in it.',
+    'Redis ou le courtier redémarre pendant que la tâche de l’écriture y attend.',
+    'Redis o el bróker se reinicia mientras la tarea de la escritura espera en él.',
+  ],
+  'resilience.field.harm': ['Harm', 'Dommage', 'Daño'],
+  'resilience.field.order': ['Order', 'Ordre', 'Orden'],
+  'resilience.script': ['Script', 'Script', 'Script'],
+  'resilience.script-hint': [
+    'Saves a shell script that shows this without Orrery, after trying it in the sandbox',
+    'Enregistre un script shell qui le montre sans Orrery, après l’avoir essayé dans le bac à sable',
+    'Guarda un script de shell que lo muestra sin Orrery, tras probarlo en el entorno aislado',
+  ],
+  'resilience.no-script': ['No script: {reason}.', 'Pas de script : {reason}.', 'Sin script: {reason}.'],
+  'resilience.export-markdown': ['Markdown', 'Markdown', 'Markdown'],
   'resilience.field.rows': ['Rows', 'Lignes', 'Filas'],
   'resilience.earlier': ['From earlier runs', 'Des essais précédents', 'De pruebas anteriores'],
   'resilience.earlier.hint': [
@@ -110,11 +162,7 @@ export const resilienceWrites = {
     '{count, plural, one {# vérification vient d’un essai précédent et n’est pas comptée} other {# vérifications viennent d’essais précédents et ne sont pas comptées}}.',
     '{count, plural, one {# comprobación es de una prueba anterior y no se cuenta} other {# comprobaciones son de pruebas anteriores y no se cuentan}}.',
   ],
-  'resilience.earlier.open': [
-    '{count, plural, one {# earlier weak spot is} other {# earlier weak spots are}} still open. Last run: {text}',
-    '{count, plural, one {# point faible antérieur reste ouvert} other {# points faibles antérieurs restent ouverts}}. Dernier essai : {text}',
-    '{count, plural, one {# punto débil anterior sigue abierto} other {# puntos débiles anteriores siguen abiertos}}. Última prueba: {text}',
-  ],
+  'resilience.still-there': ['Still there', 'Toujours là', 'Sigue ahí'],
   'resilience.export': ['Export', 'Exporter', 'Exportar'],
   'resilience.runs.text': [
     'Select a second run to compare the two.',

@@ -1,5 +1,6 @@
 /** Form that opens a Compose project by folder, or from the projects that already have containers. */
 import { Autocomplete, Button } from '@mantine/core';
+import { useHover } from '@mantine/hooks';
 import { useState } from 'react';
 import type { DiscoveredProject } from '#contract/contract.ts';
 import { t } from '../messages/i18n.ts';
@@ -23,6 +24,11 @@ type OpenProjectProps = {
 
 /** Props of a button that looks like a link. */
 const LINK = { variant: 'subtle', px: 4 };
+
+/** Reserves one row, so that a centred form stays in place when the first project starts. */
+const RUNNING_ROW = { minHeight: 30 };
+/** Projects start and stop outside Orrery, so no journal event announces them. */
+const PROJECTS_POLL = { pollMs: () => 2_000, keepsPrevious: true };
 
 const listExamples = () => getClient().call('projects.examples', undefined);
 /** Without Docker there is no project to list, which is not an error. */
@@ -62,7 +68,9 @@ function Examples({ isDisabled, onChoose, onTest }: ExamplesProps) {
 
 export function OpenProject({ path: initialPath = '', onOpen = () => undefined, onOpened }: OpenProjectProps) {
   const [path, setPath] = useState(initialPath);
-  const { value: projects = [] } = useFetched(listProjects);
+  // The list is held under the pointer: a click must not open a project that has just moved there.
+  const { ref: runningRef, hovered } = useHover<HTMLDivElement>();
+  const { value: projects = [] } = useFetched(hovered ? null : listProjects, PROJECTS_POLL);
   const [profiles, setProfiles] = useState('');
   const [busy, setBusy] = useState(false);
   const [failure, setFailure] = useState<{ path: string; text: string } | null>(null);
@@ -114,7 +122,9 @@ export function OpenProject({ path: initialPath = '', onOpen = () => undefined, 
         </div>
       </form>
       <Examples isDisabled={busy} onChoose={(folder) => open({ path: folder })} onTest={test} />
-      <RunningProjects projects={projects} isDisabled={busy} onChoose={(name) => open({ name })} />
+      <div ref={runningRef} style={RUNNING_ROW}>
+        <RunningProjects projects={projects} isDisabled={busy} onChoose={(name) => open({ name })} />
+      </div>
     </>
   );
 }

@@ -1,5 +1,5 @@
 /** The content of a check's cell, in the tables of writes, connections and services. */
-import { IconAlertTriangle, IconCircleCheck, IconCircleDashed, IconMinus } from 'virtual:icons';
+import { IconAlertTriangle, IconCircleCheck, IconCircleDashed, IconMinus, IconSearch } from 'virtual:icons';
 import type { CellState } from '#core/compose/resilience/claims/cell.ts';
 import type { Icon } from '../../shared/ui/drawn-icon.tsx';
 import { t, type MessageKey } from '../messages/i18n.ts';
@@ -9,10 +9,11 @@ type Look = { Sign: Icon; tone: string; name: MessageKey };
 
 /** Requests may be slower, or fail cleanly, while a dependency is down. That is no weak spot. */
 const PASSED: Look = { Sign: IconCircleCheck, tone: 'ok', name: 'resilience.state.passed' };
-const LOOKS: Record<CellState | 'none', Look> = {
+const LOOKS: Record<CellState | 'review' | 'none', Look> = {
   fine: PASSED,
   slower: PASSED,
   broken: PASSED,
+  review: { Sign: IconSearch, tone: 'retry', name: 'resilience.state.review' },
   weak: { Sign: IconAlertTriangle, tone: 'error', name: 'resilience.state.weak' },
   unclear: { Sign: IconCircleDashed, tone: 'unknown', name: 'resilience.state.unclear' },
   none: { Sign: IconMinus, tone: 'dim', name: 'resilience.inapplicable' },

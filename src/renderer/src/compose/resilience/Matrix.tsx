@@ -127,9 +127,7 @@ function Row({ subject, faults, report, progress, isOutdated }: TableProps & { s
 
 /** Whether a check is running, is queued, or is no part of the run in progress. */
 function pendingState(progress: ResilienceProgress | null, edge: ServiceEdge, fault: FaultName): MessageKey {
-  // A suspicion is a check that still waits for late writes.
-  const open = [...(progress?.running ?? []), ...(progress?.suspicions ?? [])];
-  if (open.some((check) => check.fault === fault && isOnEdge(check, edge))) return 'resilience.testing';
+  if (progress?.running?.some((check) => check.fault === fault && isOnEdge(check, edge))) return 'resilience.testing';
   const { faults = [], rows = [], services = [] } = progress?.report ?? {};
   const subjects = [...rows, ...services.map(({ service }) => serviceSubject(service))];
   const isQueued = faults.includes(fault) && subjects.some((subject) => isOnEdge(subject, edge));

@@ -1,30 +1,11 @@
-/** Each request's result before any fault, and where its writes are counted. */
+/** Each request's result before any fault. */
 import { describeReach, statusText, type RequestCheck } from '#core/compose/resilience/facts/preflight.ts';
-import type { ResilienceMessage } from '#core/compose/resilience/message.ts';
-import { Table, type Column } from '../../shared/ui/Table.tsx';
+import { Table } from '../../shared/ui/Table.tsx';
 import { t } from '../messages/i18n.ts';
-import { scopeOf } from './audit-view.ts';
 import { translate } from './resilience-view.ts';
 
-type Props = { checks: readonly RequestCheck[]; notes: readonly ResilienceMessage[] };
-
-export function Preflight({ checks, notes }: Props) {
-  const rows = checks.map((check, index) => ({ check, index, ...scopeOf(check, notes) }));
-  const hasAudit = rows.some(({ places, leftOut }) => places !== '' || leftOut.length > 0);
-  const audited: Column<(typeof rows)[number]> = {
-    title: t('resilience.audited-in'),
-    wide: true,
-    cell: ({ places, leftOut }) => (
-      <>
-        <span className="mono">{places}</span>
-        {leftOut.map((sentence) => (
-          <div key={sentence} className="dim">
-            {sentence}
-          </div>
-        ))}
-      </>
-    ),
-  };
+export function Preflight({ checks }: { checks: readonly RequestCheck[] }) {
+  const rows = checks.map((check, index) => ({ check, index }));
   return (
     <Table
       label={t('resilience.preflight')}
@@ -44,10 +25,9 @@ export function Preflight({ checks, notes }: Props) {
         },
         {
           title: t('resilience.reaches'),
-          ...(!hasAudit && { wide: true }),
+          wide: true,
           cell: ({ check }) => check.services?.join(', ') ?? translate(describeReach(check)),
         },
-        ...(hasAudit ? [audited] : []),
       ]}
     />
   );

@@ -5,8 +5,6 @@
 import { Button, SegmentedControl } from '@mantine/core';
 import { useEffect } from 'react';
 import { IconChevronDown, IconChevronUp } from 'virtual:icons';
-import { isAuditScope } from '#core/compose/resilience/audit/summary.ts';
-import { connectionKey, edgeText } from '#core/compose/resilience/edge.ts';
 import { unreachedIn } from '#core/compose/resilience/result/discovery-notes.ts';
 import { t } from '../messages/i18n.ts';
 import { useCluster, useLoaded } from '../../shared/stores/cluster-store.ts';
@@ -79,7 +77,7 @@ function TestTab() {
 
 function ProjectTest({ project }: { project: string }) {
   const isSetupOpen = useResilience((resilience) => resilience.isSetupOpen);
-  const { checks, notes, warnings, unreached } = useRequestResults();
+  const { checks, warnings, unreached } = useRequestResults();
   const state = useProjectState();
   const { progress = null, report = null, failure = null } = state ?? {};
   return (
@@ -115,18 +113,10 @@ function ProjectTest({ project }: { project: string }) {
           {translate(warning)}.
         </p>
       ))}
-      {progress?.suspicions?.map(({ fault, said, ...edge }) => (
-        <p key={connectionKey(edge) + fault + translate(said)} className="alert" data-tone="retry" role="status">
-          <strong>{t('resilience.suspected')}</strong> {translate(said)}.{' '}
-          <span className="dim">
-            {edgeText(edge)}, {t(`resilience.fault.${fault}`).toLowerCase()}
-          </span>
-        </p>
-      ))}
       {state !== null && <Results state={state} isLive />}
       {checks.length > 0 && (
         <div className="section">
-          <Preflight checks={checks} notes={notes} />
+          <Preflight checks={checks} />
         </div>
       )}
     </>
@@ -145,8 +135,7 @@ function useRequestResults() {
   const notes = (unfinished === null ? report?.notes : pending) ?? [];
   return {
     checks: (unfinished ?? report)?.requests ?? [],
-    notes,
-    warnings: notes.filter((note) => (unfinished === null ? isAboutRequests(note) : !isAuditScope(note))),
+    warnings: notes.filter((note) => unfinished !== null || isAboutRequests(note)),
     unreached: unfinished === null && report !== null ? unreachedIn(report).join(', ') : '',
   };
 }

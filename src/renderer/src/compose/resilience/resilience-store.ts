@@ -1,5 +1,6 @@
 /** State of the Resilience page: the report and the options for the next run. */
 import { ensureString } from 'ensure-string';
+import { useEffect } from 'react';
 import { useStore } from 'zustand';
 import { createStore } from 'zustand/vanilla';
 import { toOrreryError } from '#protocol/errors.ts';
@@ -7,24 +8,24 @@ import type { InputOf } from '#contract/contract.ts';
 import type { ResilienceStart, ResilienceState } from '#contract/resilience-schema.ts';
 import { checkRequestFileSize, parseHar, type HarRequests } from '#core/compose/workload/har-requests.ts';
 import { parseRequests } from '#core/compose/workload/parse-requests.ts';
-import { throwUsageError } from '#core/shared/input/parse-values.ts';
 import type { Finding } from '#core/compose/resilience/result/finding.ts';
 import { gapOfRate } from '#core/compose/resilience/planning/request-rate.ts';
 import type { ResilienceProgress } from '#core/compose/resilience/runner/progress.ts';
-import type { ReportedWeakness, ResilienceReport } from '#core/compose/resilience/result/report.ts';
+import type { ResilienceReport } from '#core/compose/resilience/result/report.ts';
 import { callPanel } from '../../shared/actions.ts';
 import { describeFailure } from '../../shared/messages/describe-error.ts';
 import { t } from '../messages/i18n.ts';
 import { clusterStore, useCluster } from '../../shared/stores/cluster-store.ts';
 import { addFeed, keepReading } from '../../shared/stores/feeds.ts';
-import { ignoredIn, readsProblem, usedReads, writesIn } from './audit-view.ts';
 import { hasCopy, isSwitching, prepareCopy, seenWrites } from './copy/copy-store.ts';
 import { chosenLearned, type TrialOptions } from './learning-store.ts';
 import { requestsOf } from './resilience-view.ts';
-import { fixKeys, retestOf, writeRetestOf, type Checks } from './retest.ts';
+import { countedWritesOf, fixKeys, retestOf, writeRetestOf, type Checks } from './retest.ts';
 import { workloadOf } from './setup/workload.ts';
+import { writesIn } from './typed-requests.ts';
+import { fireAndForget } from '../../shared/event-handlers.ts';
 
-export type InputName = 'requests' | 'reads' | 'ignored' | 'expect' | 'rate';
+export type InputName = 'requests' | 'ignored' | 'expect' | 'rate';
 type ByInput = Partial<Record<InputName, string | undefined>>;
 
 type Resilience = {
@@ -91,13 +92,16 @@ export function followResilience(): void {
 /** The state of the open project's tests; null if it has none. */
 export function useProjectState(): ResilienceState | null {
   const project = useCluster((snapshot) => snapshot.project?.name);
+  const isOfAnother = useResilience(({ state }) => state !== null && state.project !== project);
+  useEffect(() => {
+    if (project !== undefined && isOfAnother) fireAndForget(callPanel('resilience.recall', undefined));
+  }, [project, isOfAnother]);
   return useResilience(({ state }) => (state?.project === project ? state : null));
 }
 
 /** Until the user edits them, the requests and the ignored destinations are those of the project's last run. */
 export function inputText({ inputs, har, state }: Resilience, name: InputName): string {
   if (inputs[name] !== undefined || !isOfOpenProject(state)) return inputs[name] ?? '';
-  if (name === 'ignored') return ignoredIn(state?.report ?? null);
   return name === 'requests' && har === null && chosenLearned().length === 0 ? (lastRequests(state) ?? '') : '';
 }
 
@@ -135,11 +139,10 @@ export const setOnCopy = (isOnCopy: boolean): void => store.setState({ isOnCopy 
 
 export const setPasting = (isPasting: boolean): void => store.setState({ isPasting });
 
-/** The reads are checked against the requests, so their error goes too. */
 export const setInput = (name: InputName, text: string): void =>
   store.setState(({ inputs, errors }) => ({
     inputs: { ...inputs, [name]: text },
-    errors: { ...errors, reads: undefined, [name]: undefined },
+    errors: { ...errors, [name]: undefined },
   }));
 
 /** Shows the steps with these inputs, and no others. */
@@ -149,11 +152,6 @@ export const prepareTest = (inputs: ByInput): void =>
 /** What each input adds to a run. A parser throws if its text is invalid. */
 const PARSERS: Record<InputName, (text: string) => Partial<ResilienceStart>> = {
   requests: (text) => ({ requests: [...parseRequests(text), ...(store.getState().har?.requests ?? [])] }),
-  reads(text) {
-    const reads = parseRequests(text);
-    const problem = readsProblem(reads, writesIn(requestsText(store.getState())));
-    return problem === null || hasLearnedWrite() ? { reads } : throwUsageError(problem);
-  },
   ignored: (text) => ({ ignoredDestinations: linesOf(text).filter(Boolean) }),
   expect: (text) => ({ expected: linesOf(text).filter(Boolean) }),
   rate(text) {
@@ -163,8 +161,6 @@ const PARSERS: Record<InputName, (text: string) => Partial<ResilienceStart>> = {
     return { rate };
   },
 };
-
-const hasLearnedWrite = (): boolean => chosenLearned().some(({ isWrite }) => isWrite);
 
 /** Parses an input. If its text is invalid, shows the error below it and returns null. */
 export function checkInput(name: InputName): Partial<ResilienceStart> | null {
@@ -219,14 +215,12 @@ export async function startResilience(checks: Checks, retested: readonly string[
   if (started !== undefined) store.setState({ retested, lacking: [], isSetupOpen: false });
 }
 
-const isAudited = (weaknesses: readonly ReportedWeakness[]): boolean =>
-  weaknesses.some(({ proof, race }) => (proof ?? race) !== undefined);
-
 /** Applies the user's edits, and repeats the checks that showed the finding. */
 export async function retest(report: ResilienceReport, finding: Finding): Promise<void> {
-  const { writes, weaknesses } = finding;
+  const { weaknesses } = finding;
+  const writes = finding.writes ?? countedWritesOf(weaknesses);
   // What was found on a copy is never retested on the user's own data without a new choice.
-  const needsCopy = writes !== undefined || report.sandbox !== undefined || isAudited(weaknesses);
+  const needsCopy = writes !== undefined || report.sandbox !== undefined;
   const learned = seenWrites().map(({ label }) => label);
   const pasted = workloadOf(writesIn(requestsText(store.getState())), []).writes;
   const hasPasted = pasted.length > 0;
@@ -235,23 +229,22 @@ export async function retest(report: ResilienceReport, finding: Finding): Promis
   if (needsCopy && !(hasCopy() && isKnown))
     store.setState({ isOnCopy: true, isSetupOpen: true, lacking: hasPasted ? [] : requests });
   else if (writes) await startResilience(writeRetestOf(writes, [...learned, ...pasted]), fixKeys(finding));
-  else if (hasRequestsOf(report, weaknesses)) await startResilience(retestOf(report, weaknesses), fixKeys(finding));
+  else if (hasRequests()) await startResilience(retestOf(report, weaknesses), fixKeys(finding));
 }
 
 /** Asks for the requests that a retest under traffic lacks. */
-function hasRequestsOf(report: ResilienceReport, weaknesses: readonly ReportedWeakness[]): boolean {
+function hasRequests(): boolean {
   const {
-    inputs: { requests, reads },
+    inputs: { requests },
     har,
     state,
   } = store.getState();
   // Without the requests that showed the weak spot, other traffic could make it look fixed.
   const lacksRequests =
     lastRequests(state) === null && !requests?.trim() && har === null && chosenLearned().length === 0;
-  // Without its reads, a run could not count the writes again. A learned write brings its own.
-  const lacksReads = isAudited(weaknesses) && usedReads(report) && !reads?.trim() && !hasLearnedWrite();
-  if (lacksRequests) reject('requests', t('resilience.requests-again'));
-  if (lacksReads) reject('reads', t('resilience.reads-again'));
-  if (lacksRequests || lacksReads) setOnCopy(false);
-  return !lacksRequests && !lacksReads;
+  if (lacksRequests) {
+    reject('requests', t('resilience.requests-again'));
+    setOnCopy(false);
+  }
+  return !lacksRequests;
 }

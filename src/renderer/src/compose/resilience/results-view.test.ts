@@ -5,7 +5,6 @@ import { mergeReports, withFixes } from '#core/compose/resilience/result/compari
 import { headlineOf } from '#core/compose/resilience/result/coverage.ts';
 import { cellOf, missingTimeout, reportOf } from '#core/compose/resilience/result/example-report.testing.ts';
 import type { ResilienceReport } from '#core/compose/resilience/result/report.ts';
-import { onCopy } from '#core/compose/resilience/result/sandbox-report.ts';
 import { countEarlier, latestOf, splitFindings } from './results-view.ts';
 
 const BEFORE = reportOf(cellOf('slow'), cellOf('hung', { weaknesses: [missingTimeout()] }), cellOf('refused'));
@@ -40,8 +39,7 @@ test('after a run without a result, which may have applied edits, every result i
   expect(splitFindings(state)).toMatchObject({ current: [], earlier: [{ kind: 'no-timeout' }] });
 });
 
-test('the writes that an earlier run left in the data are still named, unless that was a copy', () => {
+test('the writes that an earlier run left in the data are still named', () => {
   const notes = [message('resilience.audit.marks', { writes: 381, prefix: 'zqab' })];
   expect(mergeReports({ ...BEFORE, notes }, NEXT).notes).toEqual(notes);
-  expect(mergeReports(onCopy({ ...BEFORE, notes }), NEXT).notes).toEqual([]);
 });

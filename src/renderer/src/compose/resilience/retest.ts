@@ -1,10 +1,11 @@
 /** What a retest runs, and what it showed. Pure. */
 import type { ResilienceRun, ResilienceStart } from '#contract/resilience-schema.ts';
 import { connectionKey, isService, type ServiceEdge } from '#core/compose/resilience/edge.ts';
-import { raceKey } from '#core/compose/resilience/claims/race.ts';
+import { raceKey } from '#core/compose/resilience/legacy/stored-results.ts';
 import type { Weakness } from '#core/compose/resilience/claims/cell.ts';
-import { withoutNumber } from '#core/compose/resilience/experiments/write-row.ts';
+import { withoutNumber } from '#core/compose/resilience/experiments/model/write-row.ts';
 import type { AnyFault } from '#core/compose/resilience/recording/events.ts';
+import { WRITE_FAULTS } from '#core/compose/resilience/recording/experiment-events.ts';
 import type { Finding } from '#core/compose/resilience/result/finding.ts';
 import { retestedWrites } from '#core/compose/resilience/result/write-retest.ts';
 import {
@@ -47,6 +48,12 @@ export function writeRetestOf(
   const writes = requests.map(withoutNumber);
   const canName = requests.every((one) => known.includes(one)) && writes.every(isWritePattern);
   return { faults: [], only: [], sandbox: { faults, writes: canName ? [...new Set(writes)] : [] } };
+}
+
+/** An earlier release found wrong writes under traffic. Only experiments can show them now. */
+export function countedWritesOf(weaknesses: readonly Weakness[]): Parameters<typeof writeRetestOf>[0] | undefined {
+  const requests = [...new Set(weaknesses.flatMap(({ proof, race }) => (proof ?? race)?.request ?? []))];
+  return requests.length === 0 ? undefined : { requests, faults: [...WRITE_FAULTS] };
 }
 
 /** Selects every check that showed a finding, because it is fixed only when none of them does, and what led to them. */

@@ -7,13 +7,15 @@ import { noteConnection } from './connection-store.ts';
 import { createFrameBatcher } from './frame-batcher.ts';
 import { applyEvents, loadSnapshot, clusterStore, prependEvents } from './cluster-store.ts';
 import { resetRequests } from '../quick-requests.ts';
-import { resetSamples, backfillBeats, recordSample, recordUsage } from './samples-store.ts';
+import { resetSamples, backfillBeats, noteSampleGap, recordSample, recordUsage } from './samples-store.ts';
 import { pruneSelection } from './selection-store.ts';
 import { isWindowIdle, onWake, IDLE_INTERVAL_MS } from './idle-store.ts';
 import { readSettings, settingsStore } from './settings-store.ts';
 
 const PAGE_EVENTS = 1_000;
 const RETRY_MS = 1_000;
+/** Samples are 250 ms apart. A window that was frozen or offline for long has lost some. */
+const SAMPLE_GAP_MS = 2_000;
 
 const retryDelay = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, RETRY_MS));
 
@@ -69,15 +71,19 @@ async function loadOlder(client: Client, signal: AbortSignal): Promise<void> {
 const precedesExit = ({ body }: JournalEvent): boolean =>
   body.type === 'node-kill-asked' || (body.type === 'monitor-event' && body.event.type === 'member-suspect');
 
-async function followJournal(client: Client, signal: AbortSignal): Promise<void> {
-  await loadSnapshotAndEvents(client, signal);
-  // If this fails, the user can still load older events from the event list.
-  loadOlder(client, signal).catch(() => undefined);
+function loadPastBeats(client: Client): void {
   client
     .call('heartbeats.past', undefined)
     .then(backfillBeats)
     // If this fails, only heartbeats received from now on are shown.
     .catch(() => undefined);
+}
+
+async function followJournal(client: Client, signal: AbortSignal): Promise<void> {
+  await loadSnapshotAndEvents(client, signal);
+  // If this fails, the user can still load older events from the event list.
+  loadOlder(client, signal).catch(() => undefined);
+  loadPastBeats(client);
   const add = createFrameBatcher<JournalEvent>((events) => {
     const { run } = clusterStore.getState().snapshot;
     applyEvents(events);
@@ -120,6 +126,10 @@ async function followSamples(client: Client, signal: AbortSignal): Promise<void>
     const streamSignal = AbortSignal.any([signal, resubscribe.signal]);
     try {
       for await (const batch of client.stream('samples.follow', { afterMs, restMs: batchIntervalMs }, streamSignal)) {
+        if (afterMs !== null && (batch[0]?.receivedAtMs ?? afterMs) - afterMs > SAMPLE_GAP_MS) {
+          noteSampleGap();
+          loadPastBeats(client);
+        }
         afterMs = batch.at(-1)?.receivedAtMs ?? afterMs;
         batch.forEach(recordSample);
         if (batchIntervalMs === 0 && isWindowIdle()) resubscribe.abort();

@@ -45,3 +45,10 @@ test('backfill adds history before the first live sample, and does not overwrite
   ]);
   expect(history.overall(4_000, 12_000).map(({ perSecond }) => perSecond)).toEqual([null, 7, 0, 5]);
 });
+
+test('backfill fills a gap between live samples', () => {
+  const history = createOverallLatency();
+  for (const atMs of [10_000, 14_000, 16_000]) history.add({ atMs, latencies: [batch('task-sync', 1, 10)] });
+  history.backfill([{ startMs: 12_000, perSecond: 7, p95Ms: 3 }]);
+  expect(history.overall(10_000, 16_000).map(({ perSecond }) => perSecond)).toEqual([5, 7, 5]);
+});

@@ -47,14 +47,13 @@ export function createOverallLatency() {
       for (const { buckets } of latencies)
         for (const [bucket, count] of buckets) window.counts.set(bucket, (window.counts.get(bucket) ?? 0) + count);
     },
-    /** Backfills history from before the first live sample. `past` must be in time order. */
+    /** Adds the windows for which no sample was received. `past` must be in time order. */
     backfill(past: readonly OverallPoint[]): void {
-      const live = [...windows];
-      const firstMs = live[0]?.[0] ?? Infinity;
+      const fetched = past.map((point): Window => ({ startMs: point.startMs, counts: new Map(), point }));
+      const all = [...fetched, ...windows.values()].toSorted((a, b) => a.startMs - b.startMs);
       windows.clear();
-      for (const point of past)
-        if (point.startMs < firstMs) windows.set(point.startMs, { startMs: point.startMs, counts: new Map(), point });
-      for (const [startMs, window] of live) windows.set(startMs, window);
+      // The sort is stable, so a live window replaces a fetched one.
+      for (const window of all) windows.set(window.startMs, window);
       firstWindowMs = Math.min(firstWindowMs, past[0]?.startMs ?? Infinity);
     },
     /**

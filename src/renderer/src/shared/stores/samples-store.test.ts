@@ -28,8 +28,8 @@ const edge = (from: string, to: string, sent: number): EdgeCount => ({
   inFlight: 0,
 });
 
-function take(monitor: SamplePush['monitor'], edges: EdgeCount[], beats: Beat[] = []): void {
-  const sample = { atMs: 0, intervalMs: 250, beats, suspicions: [], edges, latencies: [], traces: [], gauges: {} };
+function take(monitor: SamplePush['monitor'], edges: EdgeCount[], beats: Beat[] = [], atMs = 0): void {
+  const sample = { atMs, intervalMs: 250, beats, suspicions: [], edges, latencies: [], traces: [], gauges: {} };
   recordSample({ monitor, receivedAtMs: 0, sample });
 }
 
@@ -65,6 +65,15 @@ test('backfilled heartbeats precede live ones, without duplicates', () => {
   ]);
   expect([...beatsOf('worker-2')]).toEqual([{ atMs: 1_500, gapMs: null, intervalMs: 1_000 }]);
   expect(['worker-1', 'worker-2'].map(lastBeatMsOf)).toEqual([3_000, 1_500]);
+});
+
+test('after a gap in the stream, heartbeats are filled in, and a rate is spread over the gap', () => {
+  const beatAt = (atMs: number): Beat => ({ node: 'worker-1', incarnation: 1, seq: 1, atMs, gapMs: 1, inFlight: 0 });
+  take('master', [edge('client', 'master', 0)], [beatAt(0)]);
+  take('master', [edge('client', 'master', 300)], [beatAt(30_000)], 30_000);
+  backfillBeats({ 'worker-1': [10_000, 20_000, 30_000].map((atMs) => ({ atMs, intervalMs: 10_000 })) });
+  expect([...beatsOf('worker-1')].map(({ atMs }) => atMs)).toEqual([0, 10_000, 20_000, 30_000]);
+  expect(rateOf('client', 'master')).toBeCloseTo(10, 1);
 });
 
 test('a dead or restarting node has no requests in flight', () => {

@@ -68,6 +68,7 @@ let buffers = emptyBuffers();
 const listeners = new Set<(push: SamplePush) => void>();
 const tickStore = createStore<{ tick: number }>(() => ({ tick: 0 }));
 let isDirty = false;
+let sampleGaps = 0;
 
 const newBeatRing = () => new NumberRing(['atMs', 'gapMs', 'intervalMs'], BEATS_KEPT);
 
@@ -78,21 +79,27 @@ function recordBeat(beat: Beat, intervalMs = Number.NaN): void {
   buffers.lastBeats.set(beat.node, beat);
 }
 
-/** Backfills heartbeats from before the first live sample. Each node's must be in order. */
+/** Adds the heartbeats that this window has not received. Each node's must be in order. */
 export function backfillBeats(past: Readonly<Record<string, readonly PastBeat[]>>): void {
   for (const [node, beats] of Object.entries(past)) {
-    const live = [...(buffers.beats.get(node) ?? [])];
-    const firstMs = live[0]?.atMs ?? Infinity;
-    const marks = newBeatRing();
-    beats.forEach(({ atMs, intervalMs }, at) => {
+    const fetched = beats.map(({ atMs, intervalMs }, at) => {
       const gapMs = atMs - (beats[at - 1]?.atMs ?? Number.NaN);
-      if (atMs < firstMs) marks.push({ atMs, gapMs, intervalMs: intervalMs ?? Number.NaN });
+      return { atMs, gapMs, intervalMs: intervalMs ?? Number.NaN };
     });
-    for (const mark of live) marks.push(mark);
+    const byTime = new Map([...fetched, ...(buffers.beats.get(node) ?? [])].map((mark) => [mark.atMs, mark]));
+    const marks = newBeatRing();
+    for (const mark of [...byTime.values()].toSorted((a, b) => a.atMs - b.atMs)) marks.push(mark);
     buffers.beats.set(node, marks);
   }
   isDirty = true;
 }
+
+export function noteSampleGap(): void {
+  sampleGaps += 1;
+}
+
+/** How often the stream had a gap. A history that is built from samples must then be backfilled again. */
+export const useSampleGaps = (): number => useSampled(() => sampleGaps);
 
 function recordSuspicion(suspicion: SuspicionAt): void {
   const { node } = suspicion;
@@ -128,12 +135,14 @@ export function nextRate(rate: number, added: number, intervalMs: number): numbe
 function recordEdges({ monitor, sample }: SamplePush): void {
   const before = buffers.edges.get(monitor);
   const edges: Edges = new Map();
+  // After a gap in the stream, the counters have grown for longer than one interval.
+  const elapsedMs = Math.max(sample.intervalMs, sample.atMs - (sampledAtMsOf(monitor) ?? sample.atMs));
   for (const count of sample.edges) {
     const last = before?.get(count.from)?.get(count.to);
     // Counters are cumulative, so the first sample only sets the baseline.
     const added = before === undefined ? 0 : count.sent - (last?.count.sent ?? 0);
     const callees = edges.get(count.from) ?? new Map<string, Edge>();
-    callees.set(count.to, { count, rate: nextRate(last?.rate ?? 0, added, sample.intervalMs) });
+    callees.set(count.to, { count, rate: nextRate(last?.rate ?? 0, added, elapsedMs) });
     edges.set(count.from, callees);
   }
   buffers.edges.set(monitor, edges);

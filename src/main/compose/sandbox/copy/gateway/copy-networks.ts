@@ -9,7 +9,7 @@ import { copyLabels, type CopyRef } from '../../../../shared/engine/docker/docke
 import type { RelayProcess } from '../../../../shared/engine/docker/docker-engine-networks.ts';
 import { lastAddresses } from '../../../../shared/engine/docker/docker-engine-store-clients.ts';
 import type { CopyEngine } from '../copy-engine.ts';
-import { whenPortsAreFree } from '../original/freeze.ts';
+import { whenPortsAreFree } from '../free-ports.ts';
 import type { Survey } from '../survey.ts';
 
 /** `listen` is the relay's own port, and `host` where that is published. */

@@ -6,7 +6,7 @@ import { sandboxRefusal } from '#core/compose/sandbox/copy/refusals.ts';
 import { KeyedMutex, settleAll } from '../../../../shared/engine/concurrency.ts';
 import { learningLabels, type CopyRecord } from '../../../../shared/engine/docker/docker-engine-copies.ts';
 import type { CopyEngine } from '../copy-engine.ts';
-import { whenPortsAreFree } from '../original/freeze.ts';
+import { whenPortsAreFree } from '../free-ports.ts';
 import type { OriginalProject } from '../original/original-project.ts';
 import { canInspectProcesses, endCommand, type Command } from './command-processes.ts';
 import { followRelay, type CopyNetworks, type RelayedPort } from './copy-networks.ts';

@@ -2,28 +2,16 @@
  * Freezes the original's containers and thaws them. Unlike a stop, that keeps their memory, processes and open
  * connections. Off their networks, they hold no port, and nothing can queue a request for them.
  */
-import { messageOf, toOrreryError } from '#protocol/errors.ts';
+import { messageOf } from '#protocol/errors.ts';
 import { addressNumber } from '#core/compose/sandbox/copy/networks.ts';
 import type { Endpoint, OriginalContainer } from '#core/shared/services/original.ts';
-import { pause, settleAll } from '../../../../shared/engine/concurrency.ts';
+import { settleAll } from '../../../../shared/engine/concurrency.ts';
 import type { Frozen } from '../../../../shared/engine/docker/docker-engine-copies.ts';
 import type { CopyEngine } from '../copy-engine.ts';
+import { whenPortsAreFree } from '../free-ports.ts';
 
 /** How many free addresses below a container's own are filled, at most. */
 const GAPS_MAX = 32;
-/** An engine in a virtual machine gives a port of the host back with a delay. */
-const [PORT_RETRY_MS, PORT_TRIES] = [200, 25];
-
-export async function whenPortsAreFree<Result>(work: () => Promise<Result>): Promise<Result> {
-  for (let tries = 1; ; tries += 1) {
-    try {
-      return await work();
-    } catch (error) {
-      if (tries === PORT_TRIES || toOrreryError(error).code !== 'port-taken') throw error;
-      await pause(PORT_RETRY_MS);
-    }
-  }
-}
 
 /** Returns the ids of the containers that were between two restarts, and so could not be paused. */
 export async function freeze({ docker, networks }: CopyEngine, containers: readonly Frozen[]): Promise<string[]> {

@@ -42,6 +42,11 @@ export function CopyControls({ plan, learning, isNext }: Props) {
           {t('resilience.on-copy.lacking', { names: lacking.join(', ') })}
         </p>
       )}
+      {isOpen && learning.wasAbandoned && (
+        <p className="alert" data-tone="retry" role="alert">
+          {t('resilience.on-copy.abandoned')}
+        </p>
+      )}
       {learning.notes
         .filter(({ text }) => text === 'resilience.copy.blocked')
         .map(translate)

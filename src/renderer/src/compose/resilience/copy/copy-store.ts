@@ -9,6 +9,7 @@ import { getClient } from '../../../shared/bridge.ts';
 import { describeFailure } from '../../../shared/messages/describe-error.ts';
 import { clusterStore, useCluster } from '../../../shared/stores/cluster-store.ts';
 import { addFeed, keepReading } from '../../../shared/stores/feeds.ts';
+import { portOf } from '#core/compose/sandbox/copy/host-app.ts';
 
 type Copy = {
   /** During `opening` and `closing`, no project is open for a moment. */
@@ -21,13 +22,37 @@ type Copy = {
   seen: SeenWrite[];
   /** The user's choices for the next copy. Neither outlasts it. */
   choices: Choices;
+  /** The application on this machine as it was typed, by project: one command in each line. */
+  apps: Partial<Record<string, TypedApp>>;
 };
+type TypedApp = { commands: string; port: string };
 type Choices = Pick<CopyRequest, 'allowsOutside' | 'acceptsLoss'>;
 
-const store = createStore<Copy>(() => ({ step: null, project: '', failure: null, outcome: [], seen: [], choices: {} }));
+const store = createStore<Copy>(() => ({
+  step: null,
+  project: '',
+  failure: null,
+  outcome: [],
+  seen: [],
+  choices: {},
+  apps: {},
+}));
+const NO_APP: TypedApp = { commands: '', port: '' };
 
 export const choose = (choice: Choices): void =>
   store.setState(({ choices }) => ({ choices: { ...choices, ...choice } }));
+
+export const typedApp = (name: string, { apps } = store.getState()): TypedApp => apps[name] ?? NO_APP;
+
+export const typeApp = (name: string, typed: Partial<TypedApp>): void =>
+  store.setState(({ apps }) => ({ apps: { ...apps, [name]: { ...typedApp(name), ...typed } } }));
+
+/** Undefined without a command, and null if the port is missing or invalid. */
+export function appOf({ commands: lines, port: text }: TypedApp): CopyRequest['app'] | null {
+  const [commands, port] = [lines.split('\n').filter((line) => line.trim() !== ''), portOf(text)];
+  if (commands.length === 0) return undefined;
+  return port === null ? null : { commands, port };
+}
 
 export const useCopy = <T>(select: (state: Copy) => T): T => useStore(store, select);
 export const seenWrites = (): SeenWrite[] => store.getState().seen;
@@ -46,7 +71,11 @@ export function followWrites(): void {
 }
 
 /** The copy runs the current files, so that the update before a run finds nothing to restart. */
-export const copyRequest = (name: string): CopyRequest => ({ project: { name }, update: true });
+export const copyRequest = (name: string): CopyRequest => ({
+  project: { name },
+  update: true,
+  app: appOf(typedApp(name)) ?? undefined,
+});
 
 /** Resolves with whether `work` succeeded. */
 async function during(step: Copy['step'], work: (name: string) => Promise<unknown>) {

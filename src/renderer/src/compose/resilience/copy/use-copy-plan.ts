@@ -5,7 +5,7 @@ import { getClient } from '../../../shared/bridge.ts';
 import { describeFailure } from '../../../shared/messages/describe-error.ts';
 import { useCluster, useProgress } from '../../../shared/stores/cluster-store.ts';
 import { translate } from '../resilience-view.ts';
-import { copyRequest, useCopy, useHasCopy } from './copy-store.ts';
+import { appOf, copyRequest, typedApp, useCopy, useHasCopy } from './copy-store.ts';
 
 /** Whole sentences: what a copy would interrupt and lose, and why there can be none. */
 type Sentences = Record<'notes' | 'losses' | 'refusals', string[]>;
@@ -23,6 +23,9 @@ export function useCopyPlan(isWanted: boolean): PlanSentences | null {
   const [isOpen, isOpening] = [useHasCopy(), useProgress()?.step === 'opening'];
   const [plan, setPlan] = useState<Sentences | null>(null);
   const acceptsLoss = useCopy(({ choices }) => choices.acceptsLoss === true);
+  const app = appOf(useCopy((copy) => typedApp(name ?? '', copy)));
+  // The plan depends on these, and not on each letter of a command.
+  const [port, commandCount] = [app?.port, app?.commands.length];
   useEffect(() => {
     if (!isWanted || isOpen || isOpening || name === undefined) return undefined;
     const leaving = new AbortController();
@@ -36,7 +39,9 @@ export function useCopyPlan(isWanted: boolean): PlanSentences | null {
           setPlan({ ...NONE, refusals: [describeFailure(toOrreryError(error, 'Orrery')).what] });
       });
     return () => leaving.abort();
-  }, [isWanted, isOpen, isOpening, name]);
+  }, [isWanted, isOpen, isOpening, name, port, commandCount]);
   const shown = isOpen ? NONE : plan;
-  return shown && { ...shown, isAccepted: shown.refusals.length === 0 && (shown.losses.length === 0 || acceptsLoss) };
+  if (shown === null) return null;
+  const isAccepted = app !== null && shown.refusals.length === 0 && (shown.losses.length === 0 || acceptsLoss);
+  return { ...shown, isAccepted };
 }

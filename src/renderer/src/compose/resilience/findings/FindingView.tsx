@@ -3,14 +3,13 @@ import { Button } from '@mantine/core';
 import { useState } from 'react';
 import type { ResilienceState } from '#contract/resilience-schema.ts';
 import { isOnEdge } from '#core/compose/resilience/edge.ts';
+import { stripTable } from '#core/compose/resilience/legacy/stored-tables.ts';
 import type { LogLine, LogTexts } from '#core/compose/resilience/logs/circumstances.ts';
 import type { ResilienceMessage } from '#core/compose/resilience/message.ts';
 import type { Finding, ServiceSetting } from '#core/compose/resilience/result/finding.ts';
 import { checksOf, type ResilienceReport } from '#core/compose/resilience/result/report.ts';
 import { joinMessages } from '#core/compose/resilience/texts/texts.ts';
-import { cutSequence } from '#core/compose/diagrams/weakness-sequence.ts';
 import { fireAndForget } from '../../../shared/event-handlers.ts';
-import { SequenceDiagram } from '../../../shared/features/sequence/SequenceDiagram.tsx';
 import { useCluster } from '../../../shared/stores/cluster-store.ts';
 import { t } from '../../messages/i18n.ts';
 import { Age } from '../Age.tsx';
@@ -19,27 +18,22 @@ import { retest, useResilience } from '../resilience-store.ts';
 import { translate } from '../resilience-view.ts';
 import { describeChanges, describeRetest, describeWriteRetest, retestKeys } from '../retest.ts';
 import { Differences } from '../writes/Differences.tsx';
-import { CallStrip, describeCut } from './CallStrip.tsx';
-import { Evidence, hasEvidence } from './Evidence.tsx';
+import { Evidence, hasEvidence, PlainTable } from './Evidence.tsx';
 import styles from './findings.module.css';
+import { ScriptButton } from './ScriptButton.tsx';
 
 type Subject = { finding: Finding; report: ResilienceReport; state: ResilienceState };
 /** A finding to review, or of an earlier run, has no `number`, and is one line until it is opened. */
 type Props = Subject & { isLive: boolean; number?: number; isOpen?: boolean; isEarlier?: boolean };
-/** A call in one of the finding's strips, by position, because each update of a report replaces its objects. */
-type Cut = { strip: number; call: number };
 
 export function FindingView({ finding, report, state, isLive, number, isOpen = false, isEarlier = false }: Props) {
   const { title, seen, weaknesses, strips, writes } = finding;
   const isBrief = finding.isToReview || isEarlier;
-  const [shown, setShown] = useState<Cut | 'evidence' | null>(isOpen ? 'evidence' : null);
+  const [isShown, setShown] = useState(isOpen);
   const check = checksOf(report).find(({ edge, cell }) =>
     weaknesses.some((one) => isOnEdge(one.edge, edge) && one.fault === cell.fault),
   );
-  const [cut, texts] = [shown === 'evidence' ? null : shown, state.run?.outputs ?? {}];
-  const strip = cut && strips[cut.strip];
-  const call = cut && strip?.calls[cut.call];
-  const isLine = isBrief && shown === null;
+  const isLine = isBrief && !isShown;
   return (
     <section className={styles['finding']} aria-label={translate(title)}>
       <header>
@@ -54,17 +48,15 @@ export function FindingView({ finding, report, state, isLive, number, isOpen = f
           </h3>
         )}
         <span className="dim small">
+          {finding.isKnown && !isEarlier && `${t('resilience.still-there')} · `}
           <Age atMs={check?.cell.atMs ?? writes?.runMs ?? report.startedAtMs} />
         </span>
         {(isBrief || weaknesses.some(hasEvidence)) && (
-          <Button
-            variant="subtle"
-            aria-expanded={shown === 'evidence'}
-            onClick={() => setShown(shown === 'evidence' ? null : 'evidence')}
-          >
+          <Button variant="subtle" aria-expanded={isShown} onClick={() => setShown(!isShown)}>
             {t('resilience.evidence')}
           </Button>
         )}
+        {isLive && writes && !isEarlier && <ScriptButton finding={finding} isBusy={state.progress !== null} />}
         {isLive && (
           <Button
             title={t('resilience.retest-hint')}
@@ -76,11 +68,10 @@ export function FindingView({ finding, report, state, isLive, number, isOpen = f
         )}
       </header>
       {isLive && <RetestStatus {...{ finding, report, state }} />}
-      {!isLine && <Facts finding={finding} texts={texts} cut={cut} onCut={setShown} />}
-      {strip && call && (
-        <SequenceDiagram sequence={cutSequence(strip, call, describeCut(call), texts, t)} layoutWidthMax={2_000} />
-      )}
-      {shown === 'evidence' && <Evidence weaknesses={weaknesses} />}
+      {!isLine && <Facts finding={finding} texts={state.run?.outputs ?? {}} />}
+      {isShown && <Evidence weaknesses={weaknesses} />}
+      {isShown &&
+        strips.map((strip) => stripTable(strip, t)).map((table) => <PlainTable key={table.title} {...table} />)}
     </section>
   );
 }
@@ -97,14 +88,15 @@ function RetestStatus({ finding, report, state: { progress, run } }: Subject) {
   );
 }
 
-type FactsProps = { finding: Finding; texts: LogTexts; cut: Cut | null; onCut: (cut: Cut | null) => void };
-
-function Facts({ finding, texts, cut, onCut }: FactsProps) {
-  const { seen, when, logNotes, strips, fix, settings, moreSettings, writes } = finding;
+function Facts({ finding, texts }: { finding: Finding; texts: LogTexts }) {
+  const { seen, when, logNotes, fix, settings, moreSettings, writes } = finding;
   // A stored report has no texts.
   const log = finding.log.filter(({ key, source, code }) => (texts[key] ?? source ?? code) !== undefined);
   return (
     <Fields>
+      {writes !== undefined && writes.harm.length > 0 && (
+        <Field name={t('resilience.field.harm')}>{sentences(writes.harm)}</Field>
+      )}
       <Field name={t('resilience.field.seen')}>{sentences(seen)}</Field>
       {writes !== undefined && writes.differences.length > 0 && (
         <Field name={t('resilience.field.rows')}>
@@ -112,6 +104,13 @@ function Facts({ finding, texts, cut, onCut }: FactsProps) {
         </Field>
       )}
       {when.length > 0 && <Field name={t('resilience.field.when')}>{joinMessages(when, translate)}.</Field>}
+      {writes !== undefined && writes.order.length > 0 && (
+        <Field name={t('resilience.field.order')}>
+          {writes.order.map((step, index) => (
+            <p key={index}>{translate(step)}</p>
+          ))}
+        </Field>
+      )}
       {log.length + logNotes.length > 0 && (
         <Field name={t('resilience.field.log')}>
           {log.map((line) => (
@@ -120,18 +119,6 @@ function Facts({ finding, texts, cut, onCut }: FactsProps) {
           {sentences(logNotes)}
         </Field>
       )}
-      {[...strips.entries()].map(([index, strip]) => {
-        const selected = cut?.strip === index ? cut.call : null;
-        return (
-          <Field key={index} name={t('resilience.field.calls')}>
-            <CallStrip
-              strip={strip}
-              selected={selected}
-              onSelect={(call) => onCut(call === selected ? null : { strip: index, call })}
-            />
-          </Field>
-        );
-      })}
       {fix.length + settings.length > 0 && (
         <Field name={t('resilience.field.fix')}>
           <p>{fix.map(translate).join(' ')}</p>

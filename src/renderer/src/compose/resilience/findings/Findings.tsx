@@ -2,7 +2,6 @@
 import type { ReactNode } from 'react';
 import { IconCircleCheck } from 'virtual:icons';
 import type { ResilienceState } from '#contract/resilience-schema.ts';
-import { isAuditScope } from '#core/compose/resilience/audit/summary.ts';
 import { edgeText } from '#core/compose/resilience/edge.ts';
 import { headlineOf, unseenLines, untestedLines } from '#core/compose/resilience/result/coverage.ts';
 import type { Finding } from '#core/compose/resilience/result/finding.ts';
@@ -78,14 +77,16 @@ export function Findings({ state, isLive, children }: Props) {
 }
 
 function titleOf(latest: ResilienceReport, earlier: readonly Finding[]): string {
-  const text = t('resilience.runs.headline', { end: latest.end ?? 'complete', text: headlineOf(latest, translate) });
-  return earlier.length === 0 ? text : t('resilience.earlier.open', { text, count: earlier.length });
+  return t('resilience.runs.headline', {
+    end: latest.end ?? 'complete',
+    text: headlineOf(latest, translate, earlier.length || undefined),
+  });
 }
 
 function Notes({ latest, report }: Record<'latest' | 'report', ResilienceReport>) {
   const count = countEarlier(report);
   const gaps = [...unseenLines(latest, translate), ...untestedLines(latest, translate, () => '')];
-  const notes = report.notes.filter((note) => !isAboutRequests(note) && !isAuditScope(note));
+  const notes = report.notes.filter((note) => !isAboutRequests(note));
   return (
     <>
       {count > 0 && <p className={styles['note']}>{t('resilience.earlier.checks', { count })}</p>}

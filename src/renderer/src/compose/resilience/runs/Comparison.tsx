@@ -1,5 +1,10 @@
 /** How a run differs from a baseline, or from an earlier run. */
-import { compareWithBaseline, describeComparison, type Baseline } from '#core/compose/resilience/baseline/baseline.ts';
+import {
+  compareRuns,
+  compareWithBaseline,
+  describeComparison,
+  type Baseline,
+} from '#core/compose/resilience/baseline/baseline.ts';
 import { edgeText } from '#core/compose/resilience/edge.ts';
 import type { ResilienceReport } from '#core/compose/resilience/result/report.ts';
 import { joinMessages } from '#core/compose/resilience/texts/texts.ts';
@@ -8,8 +13,10 @@ import { Table } from '../../../shared/ui/Table.tsx';
 import { t } from '../../messages/i18n.ts';
 import { translate } from '../resilience-view.ts';
 
-export function Comparison({ name, baseline, report }: { name: string; baseline: Baseline; report: ResilienceReport }) {
-  const comparison = compareWithBaseline(baseline, report);
+export type Reference = { name: string; baseline: Baseline; isRun?: true };
+
+export function Comparison({ name, baseline, isRun, report }: Reference & { report: ResilienceReport }) {
+  const comparison = (isRun ? compareRuns : compareWithBaseline)(baseline, report);
   const { worse, fixed, notCompared, added } = comparison;
   const rows = [
     ...worse.map((one) => ({ ...one, tone: 'error', text: translate(one.said) })),

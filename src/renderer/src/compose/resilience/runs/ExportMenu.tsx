@@ -2,21 +2,27 @@
 import { Button, Menu } from '@mantine/core';
 import { IconChevronDown } from 'virtual:icons';
 import { baselineText } from '#core/compose/resilience/baseline/baseline.ts';
-import { outcomeOf } from '#core/compose/resilience/baseline/outcome.ts';
+import { isComplete, outcomeOf } from '#core/compose/resilience/baseline/outcome.ts';
 import { reportHtml } from '#core/compose/resilience/formats/report-html.ts';
 import type { ResilienceReport } from '#core/compose/resilience/result/report.ts';
 import { saveFile } from '../../../shared/save-file.ts';
 import { t } from '../../messages/i18n.ts';
+import { reportMarkdown } from '#core/compose/resilience/formats/report-markdown.ts';
 
-function savePage(report: ResilienceReport): void {
-  // A report keeps no bodies or cookies, so the command learns the requests again.
-  const command = 'orrery resilience . --learn --update';
-  saveFile(`${report.project}-resilience.html`, new Blob([reportHtml(report, command)], { type: 'text/html' }));
+/** A report keeps no bodies or cookies, so the command learns the requests again. */
+const COMMAND = 'orrery resilience . --learn --update';
+
+const savePage = (report: ResilienceReport): void =>
+  saveFile(`${report.project}-resilience.html`, new Blob([reportHtml(report, COMMAND)], { type: 'text/html' }));
+
+function saveMarkdown(report: ResilienceReport): void {
+  const text = reportMarkdown({ report, outcome: outcomeOf(report, null), comparison: null, remarks: [] }, COMMAND);
+  saveFile(`${report.project}-resilience.md`, new Blob([text], { type: 'text/markdown' }));
 }
 
 export function ExportMenu({ report }: { report: ResilienceReport }) {
   // Checks that are missing from a baseline could later get worse unnoticed.
-  const isComplete = outcomeOf(report, null) === 'done';
+  const canSave = isComplete(report);
   const save = () => saveFile('resilience.json', new Blob([baselineText(report)], { type: 'application/json' }));
   return (
     <Menu position="bottom-end">
@@ -25,9 +31,10 @@ export function ExportMenu({ report }: { report: ResilienceReport }) {
       </Menu.Target>
       <Menu.Dropdown>
         <Menu.Item onClick={() => savePage(report)}>{t('load.export.html')}</Menu.Item>
+        <Menu.Item onClick={() => saveMarkdown(report)}>{t('resilience.export-markdown')}</Menu.Item>
         <Menu.Item
-          title={t(isComplete ? 'resilience.baseline-hint' : 'resilience.baseline-incomplete')}
-          disabled={!isComplete}
+          title={t(canSave ? 'resilience.baseline-hint' : 'resilience.baseline-incomplete')}
+          disabled={!canSave}
           onClick={save}
         >
           {t('resilience.save-baseline')}

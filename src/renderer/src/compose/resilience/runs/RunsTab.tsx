@@ -3,12 +3,7 @@ import { Button, Checkbox, Skeleton } from '@mantine/core';
 import { useFileDialog } from '@mantine/hooks';
 import { useEffect, useState } from 'react';
 import type { SavedRun } from '#contract/resilience-schema.ts';
-import {
-  baselineText,
-  checkBaselineSize,
-  readBaseline,
-  type Baseline,
-} from '#core/compose/resilience/baseline/baseline.ts';
+import { baselineText, checkBaselineSize, readBaseline } from '#core/compose/resilience/baseline/baseline.ts';
 import type { ResilienceReport } from '#core/compose/resilience/result/report.ts';
 import { joinMessages } from '#core/compose/resilience/texts/texts.ts';
 import { formatElapsed } from '#core/shared/format.ts';
@@ -22,9 +17,7 @@ import { Results } from '../Results.tsx';
 import { useResilience } from '../resilience-store.ts';
 import { translate } from '../resilience-view.ts';
 import styles from '../resilience.module.css';
-import { Comparison } from './Comparison.tsx';
-
-type Reference = { name: string; baseline: Baseline };
+import { Comparison, type Reference } from './Comparison.tsx';
 
 function useSavedRuns(): SavedRun[] | null {
   const newestMs = useResilience(({ state }) => state?.report?.startedAtMs);
@@ -79,6 +72,7 @@ export function RunsTab() {
 const referenceOf = (report: ResilienceReport): Reference => ({
   name: t('resilience.runs.name', { time: formatTimestamp(report.startedAtMs) }),
   baseline: readBaseline(new TextEncoder().encode(baselineText(report)), report.project),
+  isRun: true,
 });
 
 type ListProps = { runs: readonly SavedRun[]; checked: readonly number[]; onSelect(starts: number[]): void };

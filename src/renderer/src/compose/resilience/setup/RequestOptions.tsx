@@ -1,15 +1,15 @@
-/** How the requests are sent, and how their writes are counted. */
+/** How the requests are sent, and how their writes are compared. */
 import { t } from '../../messages/i18n.ts';
 import { inputText, useResilience } from '../resilience-store.ts';
 import { Input } from './Input.tsx';
 import styles from './setup.module.css';
 
-const EXAMPLES = { rate: '30/min', expect: 'Thank you', reads: 'GET web:8000/orders?q={value}', ignored: 'db: events' };
+const EXAMPLES = { rate: '30/min', expect: 'Thank you', ignored: 'db: events' };
 
 export function RequestOptions({ hasWrites }: { hasWrites: boolean }) {
   const state = useResilience((resilience) => resilience);
   // An option that has an effect or an error is never hidden.
-  const names = (['rate', 'expect', 'reads', 'ignored'] as const).filter(
+  const names = (['rate', 'expect', 'ignored'] as const).filter(
     (name) => name === 'rate' || hasWrites || inputText(state, name) !== '' || state.errors[name] !== undefined,
   );
   return (

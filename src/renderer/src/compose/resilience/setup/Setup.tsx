@@ -4,7 +4,7 @@ import { useMemo, type ReactNode } from 'react';
 import type { LearningState } from '#contract/learning-schema.ts';
 import { t } from '../../messages/i18n.ts';
 import { chosenIn, useLearning } from '../learning-store.ts';
-import { requestsIn } from '../audit-view.ts';
+import { requestsIn } from '../typed-requests.ts';
 import { useCopy, useHasCopy } from '../copy/copy-store.ts';
 import { CopyControls, SeenWrites } from '../copy/CopySteps.tsx';
 import { useCopyPlan } from '../copy/use-copy-plan.ts';
@@ -15,6 +15,7 @@ import { ProjectMap } from './ProjectMap.tsx';
 import { Review } from './Review.tsx';
 import { learnedOnCopy, workloadOf } from './workload.ts';
 import styles from './setup.module.css';
+import { HostApp } from '../copy/HostApp.tsx';
 
 export function Setup() {
   const learning = useLearning();
@@ -42,6 +43,7 @@ export function Setup() {
           ) : (
             <LearningControls state={learning} isNext={current === 'use'} />
           )}
+          {isOnCopy && !isOpen && <HostApp />}
           <PastedRequests />
         </Step>
         <Step name={isOnCopy ? 'writes' : 'choose'} current={current}>

@@ -6,7 +6,7 @@ import { prepareTest } from '../resilience-store.ts';
 import { chooseFaults } from './Choice.tsx';
 
 export type ExampleTest = {
-  name: 'orders' | 'tickets';
+  name: 'orders';
   faults: AnyFault[];
   inputs: Parameters<typeof prepareTest>[0];
 };
@@ -16,12 +16,6 @@ export const EXAMPLE_TESTS: readonly ExampleTest[] = [
     name: 'orders',
     faults: ['cut', 'twice', 'pair'],
     inputs: { requests: 'POST web:8000/order\nPOST web:8000/pay\nPOST web:8000/cancel' },
-  },
-  // It keeps its bookings in memory, which cannot be restored, so they are counted through a read.
-  {
-    name: 'tickets',
-    faults: ['cut'],
-    inputs: { requests: 'POST web:8000/buy?name={value}', reads: 'GET web:8000/bookings?name={value}' },
   },
 ];
 

@@ -1,6 +1,6 @@
 /** The rows in which an outcome differed from the normal one. */
-import { differenceRows } from '#core/compose/resilience/experiments/difference-rows.ts';
-import type { WriteWeakness } from '#core/compose/resilience/experiments/write-row.ts';
+import { differenceRows } from '#core/compose/resilience/experiments/report/difference-rows.ts';
+import type { WriteWeakness } from '#core/compose/resilience/experiments/model/write-row.ts';
 import type { LogTexts } from '#core/compose/resilience/logs/circumstances.ts';
 import { t } from '../../messages/i18n.ts';
 import { translate } from '../resilience-view.ts';

@@ -1,6 +1,6 @@
 /** A row for each write of a sandbox, with a column per fault. A cell expands. */
 import { Fragment, useState } from 'react';
-import type { WriteCell } from '#core/compose/resilience/experiments/write-row.ts';
+import type { WriteCell } from '#core/compose/resilience/experiments/model/write-row.ts';
 import type { LogTexts } from '#core/compose/resilience/logs/circumstances.ts';
 import type { WriteFault } from '#core/compose/resilience/recording/experiment-events.ts';
 import type { ResilienceReport } from '#core/compose/resilience/result/report.ts';

@@ -1,5 +1,5 @@
 /** What the table of writes shows in each cell. Pure. */
-import { isExcluded, type WriteCell, type WriteRow } from '#core/compose/resilience/experiments/write-row.ts';
+import { isExcluded, type WriteCell, type WriteRow } from '#core/compose/resilience/experiments/model/write-row.ts';
 import { WRITE_FAULTS, type WriteFault } from '#core/compose/resilience/recording/experiment-events.ts';
 import type { ResilienceReport } from '#core/compose/resilience/result/report.ts';
 import { knownWrites } from '#core/compose/resilience/result/write-retest.ts';

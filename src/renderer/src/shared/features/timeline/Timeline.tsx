@@ -8,7 +8,7 @@ import { t } from '../../messages/i18n.ts';
 import { useNowMs, windowNowMs } from '../../stores/clock-store.ts';
 import { toggleEvents, useNavigation } from '../../stores/navigation-store.ts';
 import { useSystemStartMs, useEvents } from '../../stores/cluster-store.ts';
-import { overallLatency } from '../../stores/samples-store.ts';
+import { overallLatency, useSampleGaps } from '../../stores/samples-store.ts';
 import { selectNodes, selectRequest } from '../../stores/selection-store.ts';
 import { Canvas } from '../../ui/Canvas.tsx';
 import { legendStyle, type Colours } from '../../ui/canvas.ts';
@@ -48,9 +48,10 @@ export function Timeline() {
   );
 }
 
-/** Fetches the rate and latency history from before this window opened, so that the timeline does not start empty. */
+/** Fetches the rate and latency history that this window has not seen: from before it opened, or from a gap. */
 function useLatencyBackfill(): void {
   const sinceMs = useSystemStartMs();
+  const gaps = useSampleGaps();
   useEffect(() => {
     if (sinceMs === null) return;
     const toMs = windowNowMs();
@@ -68,7 +69,7 @@ function useLatencyBackfill(): void {
       )
       // If the fetch fails, the timeline shows live data only.
       .catch(() => undefined);
-  }, [sinceMs]);
+  }, [sinceMs, gaps]);
 }
 
 function Legend() {

@@ -1,0 +1,10 @@
+/** The argument of the program that runs a command of the host inside a copy. */
+import type { RelayRoute } from './relay.ts';
+
+export type HostAppJob = {
+  command: string;
+  /** Where the command listens; null for a worker. */
+  port: number | null;
+  /** The project's published ports, at which the command expects its stores. It starts once the awaited ones accept connections. */
+  routes: (RelayRoute & { isAwaited: boolean })[];
+};

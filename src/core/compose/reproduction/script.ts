@@ -1,0 +1,139 @@
+/**
+ * A shell script that shows a finding without Orrery. It holds no expected values: like the judge, it compares the outcome under
+ * the fault with those that the application gives without one. Pure.
+ */
+import type { Requests } from './requests.ts';
+import { HOLD_S, injection, isReached, measurement, REMOVAL } from './postgres.ts';
+import { comment, doubleQuote, quote } from './shell.ts';
+import type { Subject } from './subjects.ts';
+
+export const SCRIPT_EXIT = { passed: 0, failed: 1, unclear: 2 } as const;
+
+export type Setting = {
+  /** Sentences about the finding. */
+  summary: string[];
+  /** By variable, where the project itself is reached. */
+  urls: ReadonlyMap<string, string>;
+  /** The command that runs `psql` for the store. */
+  psql: string;
+  /** How long the jobs of a write take. */
+  settleMs: number;
+};
+
+const indent = (lines: readonly string[]): string => lines.map((line) => `  ${line}`).join('\n');
+
+const FUNCTIONS = String.raw`sql() { psql_in_project -qAt -F "$tab" -v ON_ERROR_STOP=1 -c "SET lock_timeout = '20s'" -c "$1" </dev/null; }
+# Succeeds if the status is of this class, and the body has no errors of GraphQL.
+send() {
+  class=$1 response=$(mktemp "$work/response.XXXXXX"); shift
+  status=$(curl -gsS --noproxy '*' -m 60 -b "$work/cookies" -c "$work/cookies" -o "$response" \
+    -w '%{response_code}%{stderr}%{header_json}' "$@" 2>"$response.headers")
+  [ "$(echo "$status" | cut -c1)xx" = "$class" ] && [ -z "$(jq '.errors[0] | values' "$response" 2>/dev/null)" ]
+}
+field() { jq -er --rawfile body "$response" "{headers: ., body: \$body} | $1" "$response.headers"; }
+try() { "$1" && echo "$1" >>"$work/succeeded"; }
+snapshot() { sleep "$SETTLE"; measure >"$work/$1" || abort 'the database could not be read'; }
+begin() {
+  run=r$(od -An -N3 -tx1 /dev/urandom | tr -d ' ')
+  : >"$work/cookies"; : >"$work/succeeded"
+  prepare; snapshot before
+}
+# Appends to this file which requests have succeeded since begin, and what has changed.
+outcome() {
+  snapshot after
+  changes=$(awk -F "$tab" -v run="$run" '{ gsub(run, "", $1); by[$1] += FILENAME == ARGV[1] ? -$2 : $2 }
+    END { for (name in by) if (n = sprintf("%.4f", by[name]) + 0) printf "%s %+.15g\n", name, n }' "$work/before" "$work/after" | sort | paste -sd ',' -)
+  printf 'succeeded: %s; changed: %s\n' "$(sort "$work/succeeded" | paste -sd ',' -)" "$changes" >>"$work/$1"
+}`;
+
+function headerOf(
+  { trigger, action }: Subject,
+  { secrets }: Requests,
+  { summary, urls, psql, settleMs }: Setting,
+): string {
+  const statement = `${trigger.isAtCommit ? 'the COMMIT after ' : ''}${trigger.command}`;
+  const fault = action.type === 'hold' ? `holds ${statement} for ${HOLD_S} s` : `fails ${statement}`;
+  return `#!/bin/sh
+${summary.map(comment).join('\n')}
+#
+${comment(`THIS CHANGES DATA. It sends the requests below several times, and adds a trigger that ${fault}.`)}
+# Run it in the project's folder while nothing else writes. It needs curl 7.83 and jq 1.6, or later.
+# Exit code: ${SCRIPT_EXIT.failed} while the bug exists, ${SCRIPT_EXIT.passed} once it is fixed, ${SCRIPT_EXIT.unclear} if the script could not tell.
+# --yes skips the question. With FAULT=off there is no trigger, and the script must pass.
+abort() { echo "Could not tell: $1" >&2; exit ${SCRIPT_EXIT.unclear}; }
+${[
+  ...secrets.map(({ name, what }) => `[ -n "$${name}" ] || abort ${quote(`set ${name} to ${what}`)}`),
+  ...[...urls].map(([name, url]) => `[ -n "$${name}" ] || ${name}=${quote(url)}`),
+].join('\n')}
+# How many seconds the jobs of a request take.
+[ -n "$SETTLE" ] || SETTLE=${settleMs / 1_000}
+# Set PGPASSWORD if the database asks for one.
+psql_in_project() { ${psql} "$@"; }`;
+}
+
+/** The runs without a fault, and then the one with it. */
+function trialOf({ sent, action, trigger }: Subject): string {
+  const names = sent.map((write) => `request_${sent.indexOf(write) + 1}`);
+  const [first = '', second = first] = names;
+  const isRace = action.type === 'hold';
+  const inTurn = (order: readonly string[]): string =>
+    `begin; ${order.map((name) => `try ${name}; outcome allowed`).join('; ')}`;
+  const orders = isRace && first !== second ? [names, names.toReversed()] : [isRace ? names : [first]];
+  const allowed = isRace
+    ? ''
+    : `\n# A request may also fail after it has changed everything.\nfailed=$(sed 's/${first}//' "$work/allowed"); printf '%s\\n' "$failed" >>"$work/allowed"`;
+  const faulted = isRace
+    ? `try ${first} &
+  until is_reached || ! kill -0 $! 2>/dev/null || [ $((polls += 1)) -gt 100 ]; do sleep 0.1; done
+  try ${second}; wait`
+    : `try ${first}`;
+  return `is_reached() { [ "$(sql ${quote(isReached(trigger))})" = t ]; }
+
+echo 'succeeded: ; changed: ' >"$work/allowed"
+${orders.map(inTurn).join('\n')}
+grep -q '^succeeded: .*${first}' "$work/allowed" || abort 'the request fails without a fault'${allowed}
+
+begin
+if [ "$FAULT" = off ]; then
+  ${(orders[0] ?? []).map((name) => `try ${name}`).join('; ')}
+else
+  inject || abort 'the trigger could not be added'
+  ${faulted}
+fi
+outcome seen
+[ "$FAULT" = off ] || is_reached || abort 'the statement was not executed'`;
+}
+
+const withSql = (name: string, text: string): string => `${name}() {\n  sql ${doubleQuote(text)}\n}`;
+
+export function scriptOf(subject: Subject, requests: Requests, setting: Setting): string {
+  const { sent, trigger, action, measures } = subject;
+  const writes = sent.flatMap((write, index) =>
+    sent.indexOf(write) === index ? `request_${index + 1}() {\n  ${requests.writes[index]}\n}` : [],
+  );
+  return `${headerOf(subject, requests, setting)}
+
+prepare() {
+${indent(requests.setup.length > 0 ? requests.setup : [':'])}
+}
+${writes.join('\n')}
+${withSql('inject', injection(trigger, action))}
+${measures.length > 0 ? withSql('measure', measurement(measures)) : 'measure() { :; }'}
+
+${FUNCTIONS}
+
+if [ "$1" != --yes ]; then
+  printf 'This changes the data of the project. Continue? [y/N] '
+  read -r reply; [ "$reply" = y ] || abort 'not confirmed'
+fi
+tab=$(printf '\\t') work=$(mktemp -d) polls=0
+trap ${quote(`sql "${REMOVAL}"; rm -r "$work"`)} EXIT
+trap 'exit ${SCRIPT_EXIT.unclear}' HUP INT TERM
+${trialOf(subject)}
+
+echo 'Without a fault:'; sort -u "$work/allowed" | sed 's/^/  /'
+echo 'Seen:'; sed 's/^/  /' "$work/seen"
+grep -qxFf "$work/seen" "$work/allowed" && echo 'Passed.' && exit ${SCRIPT_EXIT.passed}
+echo 'Failed: no run without a fault gives that.'; exit ${SCRIPT_EXIT.failed}
+`;
+}

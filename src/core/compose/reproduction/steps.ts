@@ -1,0 +1,91 @@
+/** Chooses the requests of the smoke test that a script sends before its writes. Pure. */
+import { markableOf } from '../workload/body-fields.ts';
+import { DISTINCTIVE, templateOf, type Template } from '../workload/carried-values.ts';
+import { fieldsIn, headerOf, type Noted } from '../workload/learned-requests.ts';
+import { fromByteString, toByteString } from '../workload/shell-words.ts';
+import { cookieIssuers, isLogin } from '../workload/write-steps.ts';
+import { MARKER } from './shell.ts';
+
+/** All requests of the smoke test, oldest first, each with the tables that it appended to or changed. */
+export type History = ReadonlyMap<Noted, { appended: string[]; changed?: string[] }>;
+/** `names` must differ in each run of the steps. */
+export type Steps = { setup: Noted[]; names: string[] };
+
+/** A longer script is no use in a bug report. */
+const STEPS_MAX = 40;
+const BODY_BYTES_MAX = 16_384;
+/** The fields that a unique constraint may cover. */
+const NAME = /name|title|slug|handle|mail|login|sku|code|key|ref/i;
+
+export const asWord = (text: string): RegExp =>
+  new RegExp(
+    `(?<![\\w.@-])${text.replaceAll(/[^\w]/g, (one) => `\\u${one.charCodeAt(0).toString(16).padStart(4, '0')}`)}(?![\\w@-])`,
+    'g',
+  );
+
+export const isPlainText = ({ captured: { body } }: Noted): boolean =>
+  body.length <= BODY_BYTES_MAX && !body.includes(MARKER) && toByteString(fromByteString(body)) === body;
+
+const sends = ({ captured }: Noted, text: string): boolean => asWord(text).test(`${captured.target} ${captured.body}`);
+
+/** The names that the smoke test has made up for the records of this step. */
+function namesOf(history: History, step: Noted): string[] {
+  if (step.kind !== 'write' || !history.get(step)?.appended.length) return [];
+  const all = [...history.keys()];
+  const isKnown = (name: string): boolean =>
+    all
+      .slice(0, all.indexOf(step))
+      .some((one) => sends(one, name) || asWord(name).test(one.captured.response.body ?? ''));
+  return markableOf(fieldsIn(step.captured)).flatMap(({ name, value }) =>
+    NAME.test(name) && value.length > 1 && !isKnown(value) ? value : [],
+  );
+}
+
+/** A read may supply the id of a row that an earlier step has created, if it asks for a record of those steps and for no list of the user's. */
+export function scriptTemplateOf(history: History, step: Noted, earlier: readonly Noted[]): Template {
+  const writes = earlier.slice(-STEPS_MAX).filter(({ kind }) => kind === 'write');
+  const ids = new Set(writes.flatMap(({ records }) => records?.created.map(({ id }) => id) ?? []));
+  const isOwn = ({ source, value }: { source: Noted; value: string }): boolean =>
+    ids.has(value) &&
+    sends(step, value) &&
+    [...[...ids].filter((id) => DISTINCTIVE.test(id)), ...writes.flatMap((one) => namesOf(history, one))].some((text) =>
+      sends(source, text),
+    );
+  return templateOf(step, earlier, () => true, isOwn);
+}
+
+/**
+ * The steps to try, the fewest first: those that supply the writes' values, then also those that change the same tables, and then all
+ * writes. Each comes before `start`, from whose state the experiment began.
+ */
+export function* stepsFor(history: History, start: Noted, writes: readonly Noted[]): Generator<Steps> {
+  const all = [...history.keys()];
+  const before = all.slice(0, all.indexOf(start)).filter((one) => one.captured.status < 400 && isPlainText(one));
+  const named = new Map<Noted, string[]>();
+  const namesIn = (step: Noted): string[] => named.get(step) ?? named.set(step, namesOf(history, step)).get(step) ?? [];
+  const needed = new Set<Noted>();
+  const add = (step: Noted): void => {
+    if (needed.has(step) || needed.size > STEPS_MAX) return;
+    needed.add(step);
+    const earlier = before.includes(step) ? before.slice(0, before.indexOf(step)) : before;
+    const hasCookies = headerOf(step.captured, 'cookie') !== '';
+    [
+      ...scriptTemplateOf(history, step, earlier).carried.map(({ source }) => source),
+      ...cookieIssuers(step, earlier),
+      ...earlier.slice(-STEPS_MAX).filter((one) => namesIn(one).some((name) => sends(step, name))),
+      ...earlier.filter((one) => hasCookies && isLogin(one)),
+    ].forEach(add);
+  };
+  const tables = writes.flatMap((one) => history.get(one)?.changed ?? []);
+  const earlierWrites = before.filter(({ kind }) => kind === 'write');
+  const related = earlierWrites.filter((one) => history.get(one)?.changed?.some((table) => tables.includes(table)));
+  for (const seeds of [writes, related, earlierWrites]) {
+    const { size } = needed;
+    seeds.forEach(add);
+    if (needed.size > STEPS_MAX) return;
+    if (needed.size === size) continue;
+    const [setup, names] = [before.filter((one) => needed.has(one)), [...needed].flatMap(namesIn)];
+    if (names.length > 0) yield { setup, names };
+    yield { setup, names: [] };
+  }
+}

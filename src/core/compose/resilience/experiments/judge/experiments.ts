@@ -1,0 +1,106 @@
+/** The experiments of a recording, each with its verdict and its causes. Pure. */
+import type { RecordedEvent } from '../../recording/events.ts';
+import type { Experiment, ExperimentPlan } from '../../recording/experiment-events.ts';
+import type { Difference } from '../model/differences.ts';
+import { placeOf } from '../model/places.ts';
+import { ExperimentIndex } from '../noise/experiment-index.ts';
+import { caseOf } from './allowed.ts';
+import { damageOf, type Damage } from './damage.ts';
+import { judge } from './judge.ts';
+import { afterRetry, needsRetry } from './retry.ts';
+import type { Verdict } from './verdict.ts';
+import { isShared, lacksSharedCount } from '../noise/log-tables.ts';
+import { meetsJob } from '../noise/steps.ts';
+import { TRIGGERS, type Cause } from '../model/write-row.ts';
+
+export type Judgement = Verdict & {
+  /** Null unless the outcome is weak. */
+  kind: Cause['kind'] | null;
+  damage: Damage | null;
+  /** What else differs. It may show that a job is still pending. */
+  remarks: Difference[];
+  needsRetry: boolean;
+};
+
+export const retryOf = ({ write, action }: ExperimentPlan): ExperimentPlan => ({
+  write,
+  sent: [write, write],
+  ...(action && { action: { ...action, isRetried: true } }),
+});
+
+export class Experiments extends ExperimentIndex {
+  /** By write, its experiments from before its late job was known. */
+  readonly superseded = new Map<number, Experiments>();
+  /** By learned write, until there is more to compare with. */
+  readonly #judgements = new Map<number, WeakMap<Experiment, Judgement>>();
+
+  override add(event: RecordedEvent): void {
+    if (event.type === 'write-relearned' && event.hasLateJob) {
+      const earlier = new Experiments(this.setting, this.logs);
+      for (const one of this.events) earlier.add(one);
+      this.superseded.set(event.write, earlier);
+    }
+    super.add(event);
+    if (event.type === 'background' || event.type === 'write-relearned') this.#judgements.clear();
+    if (event.type === 'experiment' && (this.faultOf(event) === null || !event.action || event.action.isRetried))
+      this.#judgements.delete(this.parentOf(event.write));
+  }
+
+  protected override noteJobTables(experiment: Experiment): boolean {
+    const hasNew = super.noteJobTables(experiment);
+    if (hasNew) this.#judgements.clear();
+    return hasNew;
+  }
+
+  judge(experiment: Experiment): Judgement {
+    this.noteJobTables(experiment);
+    const write = this.parentOf(experiment.write);
+    const judgement = this.#judgements.get(write)?.get(experiment) ?? this.#judgeAnew(experiment);
+    this.#judgements.set(write, (this.#judgements.get(write) ?? new WeakMap()).set(experiment, judgement));
+    return judgement;
+  }
+
+  #judgeAnew(experiment: Experiment): Judgement {
+    const one = caseOf(this, experiment);
+    const own = judge(one);
+    const isOpen = needsRetry(one, own);
+    const retry = isOpen ? this.like(retryOf(experiment)).findLast(({ isInForce }) => isInForce) : undefined;
+    const verdict = isOpen ? afterRetry(one, own, retry && caseOf(this, retry)) : own;
+    const damage = verdict.state === 'weak' ? damageOf(one, verdict, this.isDeletion(experiment.write)) : null;
+    const differences = damage?.differences ?? [];
+    const others = [...verdict.differences, ...verdict.reviews.map(({ difference }) => difference), ...one.pending];
+    const remarks = others.filter((other) => !differences.includes(other));
+    return { ...verdict, kind: damage?.kind ?? null, damage, differences, remarks, needsRetry: isOpen && !retry };
+  }
+
+  /** Whether it retries a request whose outcome was weak already. That one has the finding. */
+  #followsWeak({ write, sent, action }: Experiment): boolean {
+    if (!action?.isRetried) return false;
+    const { isRetried: _, ...fault } = action;
+    const firsts = [[write], sent].flatMap((some) => this.like({ write, sent: some, action: fault }));
+    return firsts.some((one) => one.isInForce && this.judge(one).kind);
+  }
+
+  /** Empty unless the outcome is weak, or if the fault was not in force. */
+  causesOf(experiment: Experiment): Cause[] {
+    const { damage, isPossible } = this.judge(experiment);
+    if (damage === null || !experiment.isInForce || this.#followsWeak(experiment)) return [];
+    const { kind, differences, logs: logged } = damage;
+    const trigger = TRIGGERS.find((type) => type === experiment.action?.type) ?? damage.trigger;
+    const normal = this.normalOf(experiment.write);
+    const isCount = (one: Difference): boolean => kind !== 'race' && lacksSharedCount(normal, one);
+    const nameOf = (one: Difference): string => (normal.isInQueue(one) && !isCount(one) ? one.store : placeOf(one));
+    const isLogged = (one: Difference): boolean =>
+      isCount(one) || (one.op === 'insert' && isShared(this.setting, nameOf(one)));
+    const compared = new Set(normal.effect.map(placeOf));
+    const { shared = [], own = [] } = Object.groupBy(differences, (one) =>
+      compared.size > 1 && isLogged(one) ? 'shared' : 'own',
+    );
+    const placesIn = (some: Difference[]): string[] => [...new Set(some.map(nameOf))].toSorted();
+    const isInJob = kind !== 'race' && meetsJob(normal, experiment);
+    const cause = { kind, ...(isInJob && { isInJob }), ...(trigger && { trigger }) };
+    // A success that no order allows is the damage, also if only a log shows a trace of it.
+    if (!logged && (own.length > 0 || shared.length === 0 || !isPossible)) return [{ ...cause, places: placesIn(own) }];
+    return (logged ?? placesIn(shared)).map((place) => ({ ...cause, places: [place], isShared: true }));
+  }
+}

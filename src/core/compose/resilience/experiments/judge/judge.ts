@@ -1,0 +1,26 @@
+/** The one judge: an outcome is fine only if a run without a fault gives the same. Pure. */
+import { allowanceFor } from './allowances.ts';
+import type { Case, Comparison, Verdict } from './verdict.ts';
+
+const BEST_FIRST: Verdict['state'][] = ['fine', 'review', 'unclear', 'weak'];
+
+function verdictOn(one: Case, comparison: Comparison): Verdict {
+  const { isPossible, shown, doubt } = comparison;
+  const all = comparison.differences.map((difference) => ({
+    difference,
+    by: allowanceFor(difference, one, comparison),
+  }));
+  const differences = all.flatMap(({ by, difference }) => (by ? [] : difference));
+  const reviews = all.flatMap(({ by, difference }) => (by ? { by, difference } : []));
+  const isWrong = differences.length > 0 || !isPossible;
+  const state = doubt ? 'unclear' : isWrong ? 'weak' : reviews.length > 0 ? 'review' : 'fine';
+  return { state, differences, reviews, isPossible, ...(shown && { shown }), ...(doubt && { doubt }) };
+}
+
+/** The verdict by the allowed outcome that comes closest. */
+export function judge(one: Case): Verdict {
+  const rankOf = ({ state }: Verdict): number => BEST_FIRST.indexOf(state);
+  return one.comparisons
+    .map((comparison) => verdictOn(one, comparison))
+    .reduce((best, next) => (rankOf(next) < rankOf(best) ? next : best));
+}

@@ -1,0 +1,35 @@
+/** What the application's user loses through a weak spot, by the worst of its differences. Pure. */
+import { message, type ResilienceMessage } from '../../message.ts';
+import { columnOf, type Difference } from '../model/differences.ts';
+import { placeOf } from '../model/places.ts';
+import type { WriteWeakness } from '../model/write-row.ts';
+
+/** By how much a number has moved further than it should. 0 for any other difference. */
+function excessOf(one: Difference): number {
+  const cells = one.op === 'update' ? [one.expected, one.seen] : [];
+  const isAmount = cells.length > 0 && cells.every((cell) => cell === null || (cell.by !== undefined && !cell.isTime));
+  // The precision drops the error of a binary fraction.
+  return isAmount ? Number(((cells[1]?.by ?? 0) - (cells[0]?.by ?? 0)).toPrecision(12)) : 0;
+}
+
+/** The worst is 0: a wrong amount or a repeated call, such as a charge. Wrong rows follow, and then other values. */
+const rankOf = (one: Difference): number =>
+  excessOf(one) !== 0 || (one.op === 'call' && one.type === 'extra') ? 0 : one.column === undefined ? 1 : 2;
+
+export const harmRankOf = (differences: readonly Difference[]): number => Math.min(3, ...differences.map(rankOf));
+
+/** Undefined if only the responses were wrong. */
+export function harmOf({ kind, places, differences }: WriteWeakness): ResilienceMessage | undefined {
+  const [worst] = differences.filter((one) => places.includes(placeOf(one))).toSorted((a, b) => rankOf(a) - rankOf(b));
+  if (worst === undefined) return undefined;
+  const told =
+    kind === 'partial-write' ? 'error' : kind === 'lost-work' || kind === 'false-success' ? 'success' : 'other';
+  const excess = worst.column === undefined ? worst.seen - worst.expected : excessOf(worst);
+  const damage = worst.column === undefined ? worst.op : excess === 0 ? 'value' : 'amount';
+  return message(`resilience.write.harm.${damage}`, {
+    told,
+    name: worst.column === undefined ? placeOf(worst) : columnOf(worst, worst.column),
+    side: excess > 0 ? 'more' : 'less',
+    count: Math.abs(excess),
+  });
+}

@@ -1,0 +1,44 @@
+/** What the experiments have shown beside their verdicts, for the report's notes. Pure. */
+import { requestsOf } from './conditions.ts';
+import { placeOf } from '../model/places.ts';
+import type { Experiments } from '../judge/experiments.ts';
+import { isShared } from '../noise/log-tables.ts';
+import { RESPONSE_TIMEOUT_MS } from '../model/times.ts';
+import { isRace } from '../model/plans.ts';
+import { distinct } from '../model/names.ts';
+import { isServerError, serverErrorsIn } from './write-results.ts';
+
+/** The requests that failed cleanly in a race, with a server error that they did not get in turn. */
+export const failingInRaces = (experiments: Experiments): string[] =>
+  distinct(
+    experiments.all
+      .filter((one) => isRace(one) && serverErrorsIn(one).length > 0 && experiments.judge(one).kind === null)
+      .filter((one) => experiments.referencesOf(one).every((reference) => serverErrorsIn(reference).length === 0))
+      .flatMap((one) =>
+        requestsOf(experiments, { ...one, sent: one.sent.filter((_, index) => isServerError(one.responses[index])) }),
+      ),
+  );
+
+/** The requests that got no response at all after a cut, although their service kept running. */
+export const strandedByCuts = (experiments: Experiments): string[] =>
+  distinct(
+    experiments.all
+      .filter((one) => experiments.faultOf(one) === 'cut' && !one.hasCrashed && one.responses[0]?.status === null)
+      .filter(({ startMs, endMs, waitedMs }) => endMs - waitedMs - startMs >= RESPONSE_TIMEOUT_MS)
+      .flatMap((one) => requestsOf(experiments, one)),
+  );
+
+/** The edits that only add a row to a shared log, as one does whose record already has its values. */
+export const idleEditsOf = (experiments: Experiments): string[] =>
+  experiments.setting.writes.flatMap(({ request }, write) => {
+    const { effect, counted } = experiments.normalOf(write);
+    const onlyLogs = effect.every((row) => row.op === 'insert' && isShared(experiments.setting, placeOf(row)));
+    return /^(?:PUT|PATCH) /.test(request) && effect.length > 0 && counted.length === 0 && onlyLogs ? request : [];
+  });
+
+/** The databases that have failed none of the statements that they were to fail. */
+export function infallibleStoresOf(experiments: Experiments): string[] {
+  const errors = experiments.all.filter(({ action }) => action?.type === 'error');
+  const byStore = Map.groupBy(errors, ({ action }) => action?.point.to ?? '');
+  return [...byStore].flatMap(([store, own]) => (own.some(({ isInForce }) => isInForce) ? [] : store));
+}

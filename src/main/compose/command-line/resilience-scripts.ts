@@ -1,0 +1,43 @@
+/** The `--reproduce` option: a script for each finding. */
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { messageOf } from '#protocol/errors.ts';
+import type { Client } from '#contract/contract.ts';
+import { scriptNameOf } from '#core/compose/resilience/result/finding.ts';
+import type { ResilienceReport } from '#core/compose/resilience/result/report.ts';
+import { findingsOf } from '#core/compose/resilience/result/findings.ts';
+import { englishText } from '#core/compose/resilience/texts/texts.ts';
+import type { CommandPorts } from '../../shared/command-line/ports.ts';
+import { checkOutput, withFile } from '../../shared/command-line/user-files.ts';
+
+/** Before the run, so that its scripts are not lost. Throws `bad-usage`. */
+export function createScriptFolder(folder: string | undefined): void {
+  if (folder === undefined) return;
+  withFile(folder, () => mkdirSync(folder, { recursive: true }));
+  checkOutput(path.join(folder, 'script.sh'));
+}
+
+/** Never replaces a file, which the user may have edited. Never rejects: the exit code is that of the report. */
+export async function writeScripts(
+  { stderr }: CommandPorts,
+  { client, signal }: { client: Client; signal: AbortSignal },
+  report: ResilienceReport,
+  folder: string,
+): Promise<void> {
+  for (const [index, finding] of findingsOf(report).entries()) {
+    if (signal.aborted || !finding.writes) continue;
+    const file = path.join(folder, scriptNameOf(finding));
+    try {
+      if (existsSync(file)) {
+        stderr(`finding ${index + 1}: kept ${file}; delete it to get a new one\n`);
+        continue;
+      }
+      const result = await client.call('sandbox.reproduce', { key: finding.key }, { signal });
+      if ('reason' in result) throw new Error(englishText(result.reason));
+      writeFileSync(file, result.script, { mode: 0o755, flag: 'wx' });
+      stderr(`finding ${index + 1}: wrote ${file}, which fails on the copy and passes without its fault\n`);
+    } catch (error) {
+      stderr(`finding ${index + 1}: no script: ${messageOf(error)}\n`);
+    }
+  }
+}

@@ -1,0 +1,39 @@
+/** Finds out what a command of `--app` needs of this machine. Only for Linux. */
+import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import path from 'node:path';
+import { isWithin } from '#core/compose/project/update.ts';
+import type { HostApp, HostFacts } from '#core/compose/sandbox/copy/host-app.ts';
+
+/** These lead to the host's processes, devices and daemons, or belong to Orrery's image. */
+const SYSTEM_FOLDER = /^\/(?:proc|sys|dev|run|boot|lost\+found|orrery)(?:\/|$)/;
+/** These separate the options of an overlay. */
+const SEPARATOR = /[,:]/;
+
+export function hostFactsOf({ folder, env }: HostApp, image: string): HostFacts {
+  const isFolder = (one: string): boolean => existsSync(one) && statSync(one).isDirectory();
+  const topFolders = readdirSync('/')
+    .map((name) => `/${name}`)
+    .flatMap((one) =>
+      isFolder(one) && ![one, realpathSync(one)].some((form) => SYSTEM_FOLDER.test(form))
+        ? [[one, realpathSync(one)] as const]
+        : [],
+    );
+  const needed = [folder, process.execPath, env['HOME'] ?? '', ...(env['PATH'] ?? '').split(path.delimiter)]
+    .flatMap((one) => (path.isAbsolute(one) && existsSync(one) ? realpathSync(one) : []))
+    .concat(topFolders.flatMap(([one, real]) => (/^\/(?:usr|etc|opt|var|tmp|home)$/.test(one) ? real : [])));
+  const mountPoints = readFileSync('/proc/self/mounts', 'utf8')
+    .split('\n')
+    .map((line) =>
+      (line.split(' ')[1] ?? '').replaceAll(/\\(\d{3})/g, (_, octal: string) =>
+        String.fromCodePoint(Number.parseInt(octal, 8)),
+      ),
+    )
+    .filter((one) => one !== '' && !SYSTEM_FOLDER.test(one) && !SEPARATOR.test(one) && isFolder(one));
+  return {
+    image,
+    node: process.execPath,
+    user: `${process.getuid?.()}:${process.getgid?.()}`,
+    topFolders: Object.fromEntries(topFolders),
+    fileSystems: [...new Set(['/', ...mountPoints.filter((point) => needed.some((one) => isWithin(one, point)))])],
+  };
+}

@@ -1,0 +1,35 @@
+/** Restarts what an experiment's fault has crashed. Such a service would refuse every request and leave every job, whatever is stored. */
+import type { SeenCall } from '../stores/gates.ts';
+import type { Services } from '../stores/services.ts';
+
+/** A caller that makes no call for this long after its cut may have crashed. */
+const SILENT_MS = 2_000;
+
+export class CrashWatch {
+  hasCrashed = false;
+  readonly #services: Services;
+  /** The container whose call was cut, and when it last made one. Null once it has been checked. */
+  #suspect: { node: string; activeMs: number } | null = null;
+
+  constructor(services: Services) {
+    this.#services = services;
+  }
+
+  addCut({ caller }: SeenCall): void {
+    if (caller !== null) this.#suspect = { node: caller, activeMs: Date.now() };
+  }
+
+  addCall({ caller }: SeenCall): void {
+    if (caller === this.#suspect?.node) this.#suspect.activeMs = Date.now();
+  }
+
+  async revive(): Promise<void> {
+    const [exits, suspect] = [this.#services.exits.length, this.#suspect];
+    if (suspect !== null && Date.now() - suspect.activeMs >= SILENT_MS) {
+      this.#suspect = null;
+      await this.#services.endIfCrashed(suspect.node);
+    }
+    await this.#services.awaitRunning();
+    this.hasCrashed ||= this.#services.exits.length > exits;
+  }
+}

@@ -1,0 +1,31 @@
+/** Makes the database fail one statement. It fails every write meanwhile, so the others wait at the gate. */
+import { setTimeout as delay } from 'node:timers/promises';
+import { STALLED_MS } from './bench.ts';
+import type { SeenCall } from '../stores/gates.ts';
+import type { TrackedStores } from '../stores/tracked-stores.ts';
+
+export class StatementFailure {
+  /** False if the statement has changed no row, or the store has no triggers. Resolves when writes work again. */
+  readonly hasFailed: Promise<boolean>;
+  readonly #statement: SeenCall;
+  readonly #begun: Promise<void>;
+
+  constructor(stores: Pick<TrackedStores, 'fail'>, statement: SeenCall) {
+    // The store ends a failure by itself, and one that did not begin shows in the response.
+    const failFor = (ms: number): Promise<void> => stores.fail(statement.call.to, ms).catch(() => undefined);
+    [this.#statement, this.#begun] = [statement, failFor(STALLED_MS)];
+    this.hasFailed = this.#begun.then(async () => {
+      // It may need the lock of a transaction whose commit waits at the gate.
+      await Promise.race([statement.ended, delay(STALLED_MS, undefined, { ref: false })]);
+      await failFor(0);
+      if (statement.hasFailed) statement.call.isUnserved = true;
+      return statement.hasFailed === true;
+    });
+  }
+
+  async verdictOn(seen: SeenCall): Promise<'pass'> {
+    if (seen === this.#statement) await this.#begun;
+    else if (seen.call.to === this.#statement.call.to) await this.hasFailed;
+    return 'pass';
+  }
+}
