@@ -20,40 +20,58 @@ const BENCHES: Record<string, () => Promise<Bench>> = {
   peers: () => import('./peers.ts'),
   resilience: () => import('./resilience.ts'),
   'public-bugs': () => import('./public-bugs.ts'),
+  runs: () => import('./runs.ts'),
   requests: () => import('./requests.ts'),
-  readers: () => import('./readers.ts'),
   trackers: () => import('./trackers.ts'),
+  volumes: () => import('./volumes.ts'),
   copy: () => import('./copy.ts'),
 };
 /** Benchmarks that accept arguments. */
-const WITH_ARGUMENTS = new Set(['copy', 'public-bugs', 'readers', 'requests', 'tap-idle', 'trackers']);
+const WITH_ARGUMENTS = new Set(['copy', 'public-bugs', 'requests', 'runs', 'tap-idle', 'trackers']);
 
-const usage = `usage: bench <${Object.keys(BENCHES).join('|')}> [file…] [--quick] [--json]\n`;
+const OPTIONS = {
+  quick: { type: 'boolean' },
+  json: { type: 'boolean' },
+  replay: { type: 'boolean' },
+  save: { type: 'boolean' },
+  table: { type: 'boolean' },
+  parallel: { type: 'string' },
+  recordings: { type: 'string' },
+  orrery: { type: 'string' },
+} as const;
+
+const usage = `usage: bench <${Object.keys(BENCHES).join('|')}> [file…] [--quick] [--json]
+       bench public-bugs [case…] [--parallel n] [--save] [--orrery clone] [--replay] [--table] [--recordings folder]
+       bench runs --orrery clone [--quick] [-- folder option…]\n`;
 
 async function main(): Promise<number> {
   let parsed;
   try {
-    parsed = parseArgs({ allowPositionals: true, options: { quick: { type: 'boolean' }, json: { type: 'boolean' } } });
+    parsed = parseArgs({ allowPositionals: true, options: OPTIONS });
   } catch (error) {
     process.stderr.write(`${(error as Error).message}\n${usage}`);
     return 2;
   }
   const [name = '', ...files] = parsed.positionals;
   const load = BENCHES[name];
-  if (!load || (files.length > 0 && !WITH_ARGUMENTS.has(name))) {
+  const { quick = false, json, ...flags } = parsed.values;
+  const hasStrayFlags =
+    name !== 'public-bugs' && Object.keys(flags).some((flag) => name !== 'runs' || flag !== 'orrery');
+  if (!load || hasStrayFlags || (files.length > 0 && !WITH_ARGUMENTS.has(name))) {
     process.stderr.write(usage);
     return 2;
   }
   const bench = await load();
   const figures = await bench.run({
-    quick: parsed.values.quick ?? false,
+    quick,
     files,
+    flags,
     say: (line) => process.stderr.write(`${line}\n`),
   });
   const rounded = Object.fromEntries(
     Object.entries(figures).map(([name, value]) => [name, Number(value.toPrecision(4))]),
   );
-  if (parsed.values.json) process.stdout.write(`${JSON.stringify(rounded)}\n`);
+  if (json) process.stdout.write(`${JSON.stringify(rounded)}\n`);
   else for (const [name, value] of Object.entries(rounded)) process.stdout.write(`${name.padEnd(28)} ${value}\n`);
   return 0;
 }

@@ -3,7 +3,11 @@ import { cpus, loadavg } from 'node:os';
 
 export type Figures = Record<string, number>;
 /** `say` logs a human-readable line. `files`: additional inputs, for benchmarks that read files. */
-export type Options = { quick: boolean; files?: readonly string[]; say(line: string): void };
+export type Options = { quick: boolean; files?: readonly string[]; flags?: CorpusFlags; say(line: string): void };
+/** The options of `public-bugs`. `runs` also takes `orrery`. */
+type CorpusFlags = Partial<
+  Record<'replay' | 'save' | 'table', boolean> & Record<'parallel' | 'recordings' | 'orrery', string>
+>;
 
 /** The median; for an even count, the mean of the two middle values. Throws on an empty list. */
 export function median(values: readonly number[]): number {

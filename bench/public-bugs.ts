@@ -1,81 +1,111 @@
-/**
- * Runs `orrery resilience` on public bugs, before and after their fix. Arguments name the cases, and `--quick` takes the
- * first only. The method is in public-bugs/README.md.
- */
+/** Scores Orrery on the corpus of bugs and their fixes, live or from recordings. See public-bugs/README.md. */
 import { existsSync } from 'node:fs';
+import { mkdtemp, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { edgeText } from '#core/compose/resilience/edge.ts';
-import { FAULT_NAMES, type FaultName } from '#core/compose/resilience/recording/events.ts';
-import { reportText } from '#core/compose/resilience/formats/report-text.ts';
-import { checksOf, type ResilienceReport } from '#core/compose/resilience/result/report.ts';
-import { runResilience } from '#main/compose/resilience/run-resilience.ts';
+import {
+  caseNames,
+  CORPUS,
+  HALVES,
+  readCase,
+  RECORDINGS,
+  replayCase,
+  type Case,
+  type Reports,
+} from './corpus/cases.ts';
+import { runHalf, type LiveOptions } from './corpus/live-run.ts';
+import { describeScore, README, readmeWith, scoreTable, summaryOf } from './corpus/score-text.ts';
+import { deviationsOf, scoreOf, totalsOf, type Score } from './corpus/score.ts';
 import { logMachine, type Figures, type Options } from './measure.ts';
-import { withPanel } from './own-panel.ts';
 
-const FOLDER = path.join(import.meta.dirname, 'public-bugs');
-const OUTAGES: FaultName[] = ['refused', 'restarted'];
+const QUICK = 'double-booking';
+const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
-/** A finding is a subject and the start of a message key. `inBoth` is a real weak spot that the fix does not touch. */
-type Case = [request: string, faults: readonly FaultName[], bug: string, inBoth?: string];
-
-const CASES: Record<string, Case> = {
-  'ioredis-resubscribe': ['POST /events', OUTAGES, 'worker → redis: no-recovery.resubscribe'],
-  'pg-listen-reconnect': ['POST /events', OUTAGES, 'worker → db: no-recovery'],
-  'graphile-crash': ['POST /jobs', OUTAGES, 'worker → db: caller-ends'],
-  'graphite-reconnect': ['GET /', OUTAGES, 'api → carbon: no-recovery'],
-  'axios-body-timeout': ['GET /', FAULT_NAMES, 'api → catalog: no-timeout.body'],
-  'bullmq-outage': ['POST /jobs', FAULT_NAMES, 'worker → redis: no-recovery', 'worker → redis: no-timeout'],
-  'postgres-listen': ['POST /events', OUTAGES, 'worker → db: no-recovery.resubscribe'],
-  'amqp-consumer': ['POST /jobs', OUTAGES, 'worker → rabbitmq: no-recovery.resubscribe'],
-  'nats-gives-up': ['POST /events', OUTAGES, 'worker → nats: no-recovery'],
-  'pg-boss-stop': ['POST /reports', ['stop'], 'worker: lost-work'],
-  'fetch-half-body': ['GET /', FAULT_NAMES, 'api → catalog: no-timeout.stranded', 'api → catalog: no-timeout.body'],
-  'drizzle-begin': ['POST /orders', FAULT_NAMES, 'api → db: pool-leak'],
-};
-
-function reportOf(name: string, [request, faults]: Case, variant: 'old' | 'new'): Promise<ResilienceReport> {
-  process.env['V'] = variant;
-  return withPanel(async (client) => {
-    await client.call('projects.open', { path: path.join(FOLDER, name) });
-    const requests = [request.replace(' ', ' api:8000')];
-    return runResilience({
-      client,
-      signal: new AbortController().signal,
-      faults,
-      requests,
-      only: [],
-      onProgress: () => undefined,
-    });
+function replayAll(cases: readonly Case[], { flags = {}, say }: Options): Score[] {
+  return cases.flatMap((one) => {
+    const reports = replayCase(one.name, flags.recordings);
+    if (reports.old === undefined && reports.new === undefined) return [];
+    const score = scoreOf(one, reports);
+    say(describeScore(score));
+    return score;
   });
 }
 
-const findingsIn = (report: ResilienceReport): string[] =>
-  checksOf(report).flatMap(({ edge, cell }) =>
-    cell.weaknesses.map(({ said }) => `${edgeText(edge)}: ${said.text.replace('resilience.weak.', '')}`),
-  );
-
-/** Whether the fixed variant has no false alarm, and a verdict in each check of the bug's subject. */
-function isCleared(report: ResilienceReport, [, , bug, inBoth]: Case): boolean {
-  const checks = checksOf(report).filter(({ edge }) => bug.startsWith(`${edgeText(edge)}:`));
-  const isJudged = checks.length > 0 && checks.every(({ cell }) => cell.state !== 'unclear');
-  return isJudged && findingsIn(report).every((finding) => inBoth !== undefined && finding.startsWith(inBoth));
+/** Runs the halves, `parallel` at a time, and scores each case as soon as both have ended. */
+async function runHalves(cases: readonly Case[], parallel: number, live: LiveOptions, say: Options['say']) {
+  const scores: Score[] = [];
+  const failed: string[] = [];
+  const queue = cases
+    .flatMap((one) => {
+      const reports: Reports = {};
+      return HALVES.map((half) => ({ one, half, reports }));
+    })
+    .values();
+  const work = async (): Promise<void> => {
+    for (const { one, half, reports } of queue) {
+      const startMs = performance.now();
+      try {
+        reports[half] = await runHalf(one, half, live);
+      } catch (error) {
+        if (live.signal.aborted) return;
+        failed.push(`${one.name}-${half}`);
+        say(`${one.name}-${half} failed: ${(error as Error).message}`);
+        continue;
+      }
+      say(`${one.name}-${half} took ${Math.round((performance.now() - startMs) / 1000)} s`);
+      if (reports.old === undefined || reports.new === undefined) continue;
+      const score = scoreOf(one, reports);
+      scores.push(score);
+      say(describeScore(score));
+    }
+  };
+  await Promise.all(Array.from({ length: parallel }, work));
+  return { scores, failed };
 }
 
-export async function run({ quick, files = [], say }: Options): Promise<Figures> {
-  if (!existsSync(path.join(FOLDER, 'node_modules'))) throw new Error(`first run "npm install" in ${FOLDER}`);
+async function runAll(cases: readonly Case[], { flags = {}, say }: Options): Promise<Score[]> {
+  const parallel = Number(flags.parallel ?? 3);
+  if (!Number.isInteger(parallel) || parallel < 1) throw new Error('--parallel needs a positive integer');
+  if (!existsSync(path.join(CORPUS, 'node_modules'))) throw new Error(`first run "npm install" in ${CORPUS}`);
+  const output = await mkdtemp(path.join(tmpdir(), 'orrery-corpus-'));
   logMachine(say);
-  const names = files.length > 0 ? files : Object.keys(CASES).slice(0, quick ? 1 : undefined);
-  const figures = { pairs: names.length, bugs_found: 0, fixes_cleared: 0, right_on_both: 0 };
-  for (const name of names) {
-    const pair = CASES[name];
-    if (pair === undefined) throw new Error(`${name} is none of ${Object.keys(CASES).join(', ')}`);
-    const [, , bug] = pair;
-    const [old, fixed] = [await reportOf(name, pair, 'old'), await reportOf(name, pair, 'new')];
-    for (const report of [old, fixed]) say(`${report.project}: ${reportText(report, { width: 120 })}`);
-    const [found, cleared] = [findingsIn(old).some((finding) => finding.startsWith(bug)), isCleared(fixed, pair)];
-    figures.bugs_found += Number(found);
-    figures.fixes_cleared += Number(cleared);
-    figures.right_on_both += Number(found && cleared);
-  }
-  return figures;
+  say(`logs, reports and recordings: ${output}`);
+  const abort = new AbortController();
+  const interrupt = (): void => {
+    say('waiting until each run has deleted its copy');
+    abort.abort();
+  };
+  const live: LiveOptions = {
+    orrery: path.resolve(flags.orrery ?? path.join(import.meta.dirname, '..')),
+    output,
+    ...(flags.save && { recordings: flags.recordings ?? RECORDINGS }),
+    signal: abort.signal,
+  };
+  for (const signal of SIGNALS) process.on(signal, interrupt);
+  const { scores, failed } = await runHalves(cases, parallel, live, say);
+  for (const signal of SIGNALS) process.off(signal, interrupt);
+  if (!abort.signal.aborted && failed.length === 0) return scores;
+  say(`${scores.length} of ${cases.length} cases: ${summaryOf(totalsOf(scores))}`);
+  throw new Error(abort.signal.aborted ? 'interrupted' : `these runs failed: ${failed.join(', ')}`);
+}
+
+export async function run(options: Options): Promise<Figures> {
+  const { quick, files = [], flags = {}, say } = options;
+  const named = quick ? [QUICK] : files;
+  if (flags.table && (!flags.replay || named.length > 0 || flags.recordings !== undefined))
+    throw new Error('--table needs --replay of the whole corpus');
+  const cases = (named.length > 0 ? named : caseNames()).map(readCase);
+  const runnable = cases.filter(({ args }) => args !== undefined);
+  const scores = flags.replay ? replayAll(cases, options) : await runAll(runnable, options);
+  const skipped = cases.flatMap((one) => (scores.some((score) => score.case === one) ? [] : one.name));
+  if (skipped.length > 0) say(`${flags.replay ? 'no recording' : 'only a recording'}: ${skipped.join(', ')}`);
+  if (scores.length === 0) throw new Error('no case was scored');
+  if (flags.table) await writeFile(README, readmeWith(scoreTable(cases, scores)));
+  const totals = totalsOf(scores);
+  return {
+    cases: scores.length,
+    ...totals,
+    fixed_to_review_ratio: totals.fixed_to_review / Math.max(totals.fixed_writes, 1),
+    unexpected: scores.flatMap(deviationsOf).length,
+  };
 }

@@ -9,8 +9,8 @@ import { system as mongodb } from '#containers/compose/store-client/trackers/mon
 import { trackServer } from '#containers/compose/store-client/trackers/track-server.ts';
 import type { RowChange, TrackingAction } from '#protocol/store-changes.ts';
 import { describe, interleaved, logMachine, median, type Figures, type Options } from './measure.ts';
-import { fill, LARGE, withServer } from './readers.ts';
-import { HOST, STORES, type Store, type Writer } from './readers/stores.ts';
+import { fill, LARGE, withServer } from './trackers/servers.ts';
+import { HOST, STORES, type Store, type Writer } from './trackers/stores.ts';
 
 const SMALL_ROWS = 1_000;
 const ROUNDS = 15;

@@ -25,15 +25,6 @@ case $name in
       together POST /bookings "$body" /bookings "$body"
     done >/dev/null
     log "$(pg 'select count(*) - count(distinct starts_at) from bookings') of 20 slots are booked twice" ;;
-  invoice-number)
-    for _ in $(seq 20); do together POST "/carts/$(send POST /carts | id)/validate" {} "/carts/$(send POST /carts | id)/validate" {}; done >/dev/null
-    log "$(my 'select count(*) - count(distinct number), "of", count(*) from invoices') invoices repeat a number" ;;
-  full-row-save)
-    for _ in $(seq 20); do
-      flags=/addons/$(send POST /addons '{"name":"a"}' | id)/flags
-      together PATCH "$flags" '{"auto_approval_disabled":true}' "$flags" '{"needs_admin_review":true}'
-    done >/dev/null
-    log "$(pg 'select count(*) from reviewers_addon where not (auto_approval_disabled and needs_admin_review)') of 20 add-ons lost a flag" ;;
   signup-orphan)
     pg "alter table users add check (email <> 'a@example.com')" >/dev/null
     log "$(status /signup '{"email":"a@example.com","password":"a","organisation":"a"}') leaves $(pg "select count(*) from organisations where name = 'a'") organisations" ;;
@@ -73,17 +64,10 @@ case $name in
       create constraint trigger slow after insert on learn_assessment initially deferred for each row execute function slow()' >/dev/null
     for _ in 1 2 3; do status /assessments '{"learner":"a","score":1}'; done >/dev/null; sleep 3
     log "3 slow commits make $(pg 'select count(*) - 1 from learn_notification') notifications" ;;
-  enqueue-fails)
-    event='{"transaction_id":"a","code":"a","units":1}'
-    compose stop redis; first=$(status /events "$event"); compose start redis; sleep 15
-    log "$first without Redis, then $(status /events "$event"; sleep 3) and $(pg 'select count(*) - 1 from fees') fees" ;;
   dequeued-forever)
     jobs=$(for _ in $(seq 15); do send POST /exports '{"report":"a"}' | id; done)
     compose kill worker; compose start worker; sleep 30
     log "30 s after a crash: $(for job in $jobs; do get "/exports/$job" | grep -o '"status":"[a-z]*"' | cut -d'"' -f4; done | tally)" ;;
-  mails-again)
-    send POST "/documents/$(send POST /documents '{"title":"a","recipients":["d@example.com","unknown@example.com"]}' | id)/complete" >/dev/null; sleep 12
-    log "beside an unknown address, one recipient gets $(compose logs mail | grep -c 'to d@') mails" ;;
   reorder-deadlock)
     log "$(for _ in $(seq 10); do together POST /links/reorder '{"ids":[1,2,3]}' /links/reorder '{"ids":[3,2,1]}'; done | tally)" ;;
 esac

@@ -33,7 +33,8 @@ case $name in
   fetch-half-body) halfway kill; compose start catalog; sleep 5; halfway pause ;;
   axios-body-timeout) halfway pause ;;
   pg-boss-stop)
-    log "$(get; get; get)"; sleep 1; compose stop worker
+    for _ in 1 2 3 4 5; do curl -s -o /dev/null -H 'Content-Type: application/json' -d '{"title":"Sales"}' "http://$api/reports"; done
+    sleep 1; compose stop worker
     compose exec -T db psql -h /tmp -U app postgres -c "select state, count(*) from pgboss.job where name = 'reports' group by 1" ;;
   drizzle-begin)
     for _ in $(seq 11); do get; compose pause db; get; compose unpause db; done; sleep 10

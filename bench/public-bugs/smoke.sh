@@ -1,6 +1,6 @@
-# Sourced by each smoke test, with the port of its API.
+# Sourced by each smoke test, with the default port of its API.
 set -euo pipefail
-api=http://127.0.0.1:$1
+api=http://127.0.0.1:${PORT:-$1}
 get() { curl -fsS -m 20 "$api$1"; }
 send() { curl -fsS -m 20 -X "$1" -H 'Content-Type: application/json' -d "${3:-{\}}" "$api$2"; }
 id() { grep -oP '"id": ?"?\K[^",}]*' | sed -n 1p; }

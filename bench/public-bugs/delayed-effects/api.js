@@ -1,4 +1,4 @@
-// Effects that show only after the response. V=new fixes them; ../README.md lists them.
+// Effects that show only after the response. V=new fixes them; expected.json lists them.
 const { setTimeout: delay } = require('node:timers/promises');
 const Redis = require('ioredis');
 const { add, db, every, isFixed, route, start } = require('../web.js');

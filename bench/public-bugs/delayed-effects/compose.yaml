@@ -8,4 +8,4 @@ services:
     command: delayed-effects/api.js
     restart: unless-stopped
     depends_on: { db: { condition: service_healthy }, redis: { condition: service_started } }
-    ports: ['127.0.0.1:24128:8000']
+    ports: ['127.0.0.1:${PORT:-24128}:8000']

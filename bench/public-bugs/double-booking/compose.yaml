@@ -7,4 +7,4 @@ services:
     command: double-booking/api.js
     restart: unless-stopped
     depends_on: { db: { condition: service_healthy } }
-    ports: ['127.0.0.1:24101:8000']
+    ports: ['127.0.0.1:${PORT:-24101}:8000']

@@ -1,4 +1,4 @@
-// Defects in which a failed read is taken for an empty result. V=new fixes them; ../README.md lists them.
+// Defects in which a failed read is taken for an empty result. V=new fixes them; expected.json lists them.
 const { add, db, every, isFixed, route, start } = require('../web.js');
 
 const orElse = (read, fallback) => (isFixed ? read : read.catch(() => fallback));

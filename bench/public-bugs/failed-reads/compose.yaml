@@ -8,4 +8,4 @@ services:
     command: failed-reads/api.js
     restart: unless-stopped
     depends_on: { db: { condition: service_healthy }, catalog: { condition: service_started } }
-    ports: ['127.0.0.1:24151:8000']
+    ports: ['127.0.0.1:${PORT:-24151}:8000']

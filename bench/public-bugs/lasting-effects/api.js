@@ -1,4 +1,4 @@
-// Defects that leave the usual rows. V=new fixes them; ../README.md lists them.
+// Defects that leave the usual rows. V=new fixes them; expected.json lists them.
 const { setTimeout: delay } = require('node:timers/promises');
 const { createHmac, randomUUID, scryptSync } = require('node:crypto');
 const Redis = require('ioredis');

@@ -8,4 +8,4 @@ services:
     command: lasting-effects/api.js
     restart: unless-stopped
     depends_on: { db: { condition: service_healthy }, redis: { condition: service_started } }
-    ports: ['127.0.0.1:24125:8000']
+    ports: ['127.0.0.1:${PORT:-24125}:8000']

@@ -1,4 +1,4 @@
-// Jobs that take seconds, or begin late. V=new fixes them; ../README.md lists them.
+// Jobs that take seconds, or begin late. V=new fixes them; expected.json lists them.
 const { setTimeout: delay } = require('node:timers/promises');
 const { add, db, every, isFixed, route, start } = require('../web.js');
 

@@ -1,4 +1,4 @@
-// Locks that stay, and caches that keep an old value. V=new fixes them; ../README.md lists them.
+// Locks that stay, and caches that keep an old value. V=new fixes them; expected.json lists them.
 const Redis = require('ioredis');
 const { add, db, every, isFixed, route, start } = require('../web.js');
 

@@ -1,4 +1,4 @@
-// MongoDB transactions, which have no BEGIN, and checks through $lookup. V=new has the fixes; ../README.md lists them.
+// MongoDB transactions, which have no BEGIN, and checks through $lookup. V=new has the fixes; expected.json lists them.
 const express = require('express');
 const { MongoClient } = require('mongodb');
 

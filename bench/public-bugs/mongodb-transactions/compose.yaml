@@ -11,4 +11,4 @@ services:
   api:
     <<: *node
     command: mongodb-transactions/api.js
-    ports: ['127.0.0.1:24142:8000']
+    ports: ['127.0.0.1:${PORT:-24142}:8000']

@@ -1,4 +1,4 @@
-"""Planted defects of writes. V=new has their correct twins; ../README.md lists them."""
+"""Planted defects of writes. V=new has their correct twins; expected.json lists them."""
 import contextlib, json, os, secrets
 import psycopg2, redis, requests
 from flask import Flask, redirect, request

@@ -12,4 +12,4 @@ services:
     command: gunicorn -b :8000 --threads 8 --chdir /cases/planted-flask app:app
     restart: unless-stopped
     depends_on: { db: { condition: service_healthy }, redis: { condition: service_started } }
-    ports: ['127.0.0.1:24121:8000']
+    ports: ['127.0.0.1:${PORT:-24121}:8000']

@@ -1,4 +1,4 @@
-// Planted defects of writes. V=new has their correct twins; ../README.md lists them.
+// Planted defects of writes. V=new has their correct twins; expected.json lists them.
 const { randomUUID } = require('node:crypto');
 const { Queue } = require('bullmq-new');
 const Redis = require('ioredis');

@@ -7,4 +7,4 @@ services:
     command: reorder-deadlock/api.js
     restart: unless-stopped
     depends_on: { db: { condition: service_healthy } }
-    ports: ['127.0.0.1:24110:8000']
+    ports: ['127.0.0.1:${PORT:-24110}:8000']

@@ -16,4 +16,4 @@ services:
       DB_USER: app
       DB_PASSWORD: trial
     depends_on: { db: { condition: service_healthy } }
-    ports: ['127.0.0.1:24184:8000']
+    ports: ['127.0.0.1:${PORT:-24184}:8000']

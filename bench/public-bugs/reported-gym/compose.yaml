@@ -9,4 +9,4 @@ services:
     restart: unless-stopped
     environment: { WEBHOOK_KEY: trial }
     depends_on: { db: { condition: service_healthy } }
-    ports: ['127.0.0.1:43421:8000']
+    ports: ['127.0.0.1:${PORT:-43421}:8000']

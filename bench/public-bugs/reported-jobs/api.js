@@ -1,4 +1,4 @@
-// A CRM with background jobs. V=new fixes its four bugs, one of them in worker.js; ../reported.md lists them.
+// A CRM with background jobs. V=new fixes its four bugs, one of them in worker.js; expected.json lists them.
 const { setTimeout: delay } = require('node:timers/promises');
 const { Queue } = require('bullmq-new');
 const Redis = require('ioredis');

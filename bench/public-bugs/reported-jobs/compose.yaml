@@ -21,4 +21,4 @@ services:
     restart: unless-stopped
     environment: { REDIS_URL: 'redis://redis', CRON_KEY: trial }
     depends_on: { db: { condition: service_healthy } }
-    ports: ['127.0.0.1:24163:8000']
+    ports: ['127.0.0.1:${PORT:-24163}:8000']

@@ -1,4 +1,4 @@
-// A shop with a payment provider. V=new fixes its four bugs; ../reported.md lists them.
+// A shop with a payment provider. V=new fixes its four bugs; expected.json lists them.
 const { randomUUID } = require('node:crypto');
 const { add, db, isFixed, route, start } = require('../web.js');
 const { accounts, audit, authenticated, call, seed, table, update } = require('./accounts.js');

@@ -13,4 +13,4 @@ services:
     restart: unless-stopped
     environment: { PAYMENTS_URL: 'http://payments:8000' }
     depends_on: { db: { condition: service_healthy } }
-    ports: ['127.0.0.1:24161:8000']
+    ports: ['127.0.0.1:${PORT:-24161}:8000']

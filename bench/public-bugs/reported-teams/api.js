@@ -1,4 +1,4 @@
-// Team workspaces on MySQL with an object store. V=new fixes the four bugs; ../reported.md lists them.
+// Team workspaces on MySQL with an object store. V=new fixes the four bugs; expected.json lists them.
 const { randomUUID } = require('node:crypto');
 const { db, isFixed, start } = require('../web.js');
 const { accounts, audit, authenticated, call, table, update } = require('../reported-shop/accounts.js');

@@ -13,4 +13,4 @@ services:
     restart: unless-stopped
     environment: { DATABASE_URL: 'mysql://app:trial@db/app', STORAGE_URL: 'http://storage:8000' }
     depends_on: { db: { condition: service_healthy } }
-    ports: ['127.0.0.1:24162:8000']
+    ports: ['127.0.0.1:${PORT:-24162}:8000']

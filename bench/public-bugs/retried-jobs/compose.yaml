@@ -11,4 +11,4 @@ services:
   api:
     <<: *node
     command: retried-jobs/app.js
-    ports: ['127.0.0.1:24173:8000']
+    ports: ['127.0.0.1:${PORT:-24173}:8000']

@@ -1,4 +1,4 @@
-// Correct designs whose rows depend on chance or on timing. V=old breaks each of them; ../README.md lists how.
+// Correct designs whose rows depend on chance or on timing. V=old breaks each of them; expected.json lists how.
 const { setTimeout: delay } = require('node:timers/promises');
 const { randomInt } = require('node:crypto');
 const { app, db, start, isFixed } = require('../web.js');

@@ -9,4 +9,4 @@ services:
     environment: { DATABASE_URL: 'mysql://app:trial@db/app' }
     restart: unless-stopped
     depends_on: { db: { condition: service_healthy }, redis: { condition: service_started } }
-    ports: ['127.0.0.1:24105:8000']
+    ports: ['127.0.0.1:${PORT:-24105}:8000']

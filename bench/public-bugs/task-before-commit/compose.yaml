@@ -8,7 +8,7 @@ services:
     working_dir: /cases/task-before-commit
     restart: unless-stopped
     depends_on: { db: { condition: service_healthy }, redis: { condition: service_started } }
-    ports: ['127.0.0.1:24106:8000']
+    ports: ['127.0.0.1:${PORT:-24106}:8000']
   worker:
     extends: { file: ../common.yaml, service: python }
     working_dir: /cases/task-before-commit

@@ -1,4 +1,4 @@
-// Defects between two steps that normally cancel out. V=new fixes them; ../README.md lists them.
+// Defects between two steps that normally cancel out. V=new fixes them; expected.json lists them.
 const { add, db, isFixed, route, start } = require('../web.js');
 
 const atomically = (work) => (isFixed ? db.transaction(work) : work(db));

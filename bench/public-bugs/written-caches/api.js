@@ -1,4 +1,4 @@
-// Requests that put their new value into a cache. V=new fixes them; ../README.md lists them.
+// Requests that put their new value into a cache. V=new fixes them; expected.json lists them.
 const Redis = require('ioredis');
 const { add, app, db, isFixed, route, start } = require('../web.js');
 

@@ -1,4 +1,4 @@
-// Races after a fix that does not work. V=new has one that does; ../README.md lists them.
+// Races after a fix that does not work. V=new has one that does; expected.json lists them.
 const Redis = require('ioredis');
 const { app, db, start, isFixed } = require('../web.js');
 

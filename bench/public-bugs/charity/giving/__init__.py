@@ -1,1 +1,0 @@
-from .celery import app as celery_app  # noqa: F401

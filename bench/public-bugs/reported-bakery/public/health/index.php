@@ -1,4 +1,0 @@
-<?php
-require __DIR__ . '/../../lib.php';
-
-echo query("select 'ok'")->fetchColumn();

@@ -1,2 +1,0 @@
-<?php
-return ['defaults' => ['guard' => 'api'], 'guards' => ['api' => ['driver' => 'access-token']]];

@@ -1,2 +1,0 @@
-<?php
-return ['default' => 'file', 'stores' => ['file' => ['driver' => 'file', 'path' => '/tmp/cache']]];

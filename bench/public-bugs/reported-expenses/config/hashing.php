@@ -1,2 +1,0 @@
-<?php
-return ['driver' => 'bcrypt', 'bcrypt' => ['rounds' => 6]];

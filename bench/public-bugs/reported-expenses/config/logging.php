@@ -1,2 +1,0 @@
-<?php
-return ['default' => 'errorlog', 'channels' => ['errorlog' => ['driver' => 'errorlog']]];

@@ -1,5 +1,0 @@
-<?php
-$app = require __DIR__ . '/../bootstrap.php';
-$kernel = $app->make(Illuminate\Contracts\Http\Kernel::class);
-$response = $kernel->handle($request = Illuminate\Http\Request::capture())->send();
-$kernel->terminate($request, $response);

@@ -1,3 +1,0 @@
-require_relative 'app'
-require_relative 'schema'
-run Rails.application
