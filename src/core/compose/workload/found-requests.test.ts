@@ -19,6 +19,11 @@ test('a port is not probed if its number, service, image, protocol or process su
   expect(mayBeStore(80, ['nginx', 'redis-server'])).toBe(false);
 });
 
+test.each(['shop-copy-41db07/8c1e2a90f3b4/node:24', 'shop-copy-a1f2e3/8c1db490f3b4/node', 'db.example.com/cache/web'])(
+  'the path of the image %s does not make its service a store',
+  (image) => expect(isProbed('app', image, 7000)).toBe(true),
+);
+
 test('a port gets the health paths of its own container, and of the services behind it', () => {
   const node = (name: string, healthPaths: string[], isPublished: boolean) => {
     const ports = isPublished ? [{ container: 80, host: 8080, protocol: 'tcp' as const }] : [];

@@ -1,5 +1,6 @@
 /** Decides which ports and paths are requested when the user has named no request. Pure. */
 import { isOwnHost } from '#protocol/own-addresses.ts';
+import { imageName } from '../../shared/services/image-name.ts';
 import type { Connection } from '../../shared/services/traffic.ts';
 import type { NodeSnapshot } from '../../shared/state/cluster-snapshot.ts';
 import { parseHar } from './har-requests.ts';
@@ -50,7 +51,7 @@ export function webPortsOf(nodes: readonly ProjectNode[], connections: readonly 
     // `tcp` stands for any protocol that is not decoded, and for a connection that has carried nothing yet.
     const speaksOther = (port: number): boolean =>
       connections.some((flow) => flow.to === node && flow.port === port && !['http', 'tcp'].includes(flow.protocol));
-    const names = [name, service.image.replace(/@.*/, '').replace(/:[^/]*$/, '')];
+    const names = [name, imageName(service.image)];
     return service.ports.flatMap(({ container: port, host: hostPort, protocol, address, original }) =>
       protocol !== 'tcp' || isOtherPort(port, names) || speaksOther(port) || mayBeStore(port, names)
         ? []

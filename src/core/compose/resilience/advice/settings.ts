@@ -2,6 +2,7 @@
  * Identifies the program or library that makes a connection's calls, and names the setting that fixes its weak spot. A
  * driver's setting is named only if exactly one known program or library matches. Frameworks add theirs. Pure.
  */
+import { imageName } from '../../../shared/services/image-name.ts';
 import { inEnglish, type Text } from '../../../shared/texts.ts';
 import type { WeaknessKind } from '../weakness-kind.ts';
 import { isOnEdge, isService, type ServiceEdge } from '../edge.ts';
@@ -39,9 +40,6 @@ const RUNTIME =
 
 const speaks = (protocol: string) => (caller: KnownCaller) =>
   caller.settings.some(({ protocols }) => protocols.includes(protocol));
-
-/** Strips the registry, tag and digest from an image: `registry/library/nginx:1.27` becomes `nginx`. */
-const imageName = (image: string): string => image.replace(/@.*/, '').replace(/.*\//, '').replace(/:.*/, '');
 
 /** Whether a setting applies to a connection of this protocol, whose caller was identified by this evidence. */
 const fits = ({ protocols, evidence: variant }: Setting, protocol: string, evidence: string): boolean =>

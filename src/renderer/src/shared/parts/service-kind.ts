@@ -1,5 +1,6 @@
 /** Guesses the kind of a Compose service from its image, its protocol or its name. Pure. */
 import type { TapProtocol } from '#protocol/tap.ts';
+import { imageName } from '#core/shared/services/image-name.ts';
 
 export type ServiceKind = 'database' | 'queue' | 'web' | 'monitor';
 
@@ -57,7 +58,7 @@ export function serviceKind(
   { image, service }: { image: string; service: string },
   served: readonly TapProtocol[],
 ): ServiceKind | null {
-  const name = image.split('/').at(-1)?.split(/[:@]/)[0] ?? '';
+  const name = imageName(image);
   if (MONITOR.test(name) || MONITOR.test(service.toLowerCase())) return 'monitor';
   const byProtocol = served.map((protocol) => PROTOCOLS[protocol]).find((kind) => kind !== undefined);
   return kindBy(IMAGES, name) ?? byProtocol ?? kindBy(NAMES, service.toLowerCase()) ?? null;
