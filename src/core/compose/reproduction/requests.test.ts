@@ -77,3 +77,20 @@ test.each([
   );
   expect(writes[0]).toContain(expected);
 });
+
+test('an id from a search is that of the script’s own record, wherever the search lists it', { tags: ['jq'] }, () => {
+  const id = 'item_01J8ZQ4X9T5W';
+  const { setup } = requestsOf(
+    { ...post('/products', { sku: 'lamp' }), records: { created: [{ place: 'db: items', id }], referenced: [] } },
+    noted('GET /items?q=lamp', { reply: { items: [{ id, sku: 'lamp' }] } }),
+    post(`/items/${id}/stock`, {}),
+  );
+  const filter = /\$\(field '(.*)'\)/.exec(setup.join('\n'))?.[1] ?? '';
+  const idAmong = (...items: object[]): string =>
+    execFileSync('jq', ['-r', '--arg', 'run', 'r1', filter], {
+      input: JSON.stringify({ body: JSON.stringify({ items }) }),
+      encoding: 'utf8',
+    }).trim();
+  const theirs = { id: 'theirs', sku: 'lamp', related: [{ sku: 'r1lamp' }] };
+  expect([idAmong(theirs, { id: 'ours', sku: 'r1lamp' }), idAmong(theirs)]).toEqual(['ours', '']);
+});

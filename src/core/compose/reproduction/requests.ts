@@ -14,7 +14,7 @@ import { valueAt, valuesIn } from '../workload/response-values.ts';
 import { fromByteString } from '../workload/shell-words.ts';
 import { cookieIssuers } from '../workload/write-steps.ts';
 import { quote, variable, variableName, word } from './shell.ts';
-import { asWord, scriptTemplateOf, type History, type Steps } from './steps.ts';
+import { addressesOwnRecord, asWord, scriptTemplateOf, type History, type Steps } from './steps.ts';
 
 type Carried = Template['carried'][number];
 export type Secret = { name: string; what: string; value: string };
@@ -26,19 +26,24 @@ const NEEDLESS_HEADER = /^(?:user-agent|accept-encoding|referer|sec-.*|priority|
 
 export const urlVariableOf = ({ captured }: Noted): string => variableName('URL', `${captured.node}_${captured.port}`);
 
-const key = (name: string): string => `[${name === '[]' ? 0 : JSON.stringify(name)}]`;
+const keysOf = (path: readonly string[], item: string): string =>
+  `.${path.map((name) => `[${name === '[]' ? item : JSON.stringify(name)}]`).join('')}`;
+/** A search may also list the user's records. Only one of this run has the run's mark in a text. */
+const inOwnRecord = (path: readonly string[]): string =>
+  `first(${keysOf(path.slice(0, -1), '')} | select(any(.[] | strings; contains($run)))) | ${keysOf(path.slice(-1), '0')}`;
 const capture = (pattern: string): string => `capture(${JSON.stringify(pattern)}).value`;
 
 /** The jq filter that finds the value in a response, which is `{headers, body}`. */
-function filterOf({ source, path, encode }: Carried): string {
+function filterOf({ source, path, encode }: Carried, isSearched: boolean): string {
   const [part, ...rest] = path;
   const name = path.at(-1) ?? '';
   const inLink = valueAt(valuesIn(source.captured.response), path)?.isLink
     ? capture(`^(?:https?://[^/]*)?(?:/[^/?]*){${Number(name) - 1}}/(?<value>[^/?]*)`)
     : undefined;
-  const inJson = `.body | fromjson | .${(inLink ? rest.slice(0, -1) : rest).map(key).join('')}`;
+  const keys = inLink ? rest.slice(0, -1) : rest;
+  const inJson = `.body | fromjson | ${isSearched ? inOwnRecord(keys) : keysOf(keys, '0')}`;
   const filters = {
-    header: `.headers${key(name)}[0] | ltrimstr("Bearer ")`,
+    header: `.headers[${JSON.stringify(name)}][0] | ltrimstr("Bearer ")`,
     cookie: `.headers["set-cookie"][] | ${capture(`^\\Q${name}\\E=(?<value>[^;]*)`)}`,
     location: `.headers.location[0] | ${inLink ?? capture(`[?&]\\Q${name}\\E=(?<value>[^&]*)`)}`,
     page: `.body | ${capture(`\\Q${name}\\E"[^>]*(?:value|content)="(?<value>[^"]*)`)}`,
@@ -115,7 +120,8 @@ export class Requests {
   }
 
   #value(carried: Carried): string {
-    const [{ source, path }, filter] = [carried, filterOf(carried)];
+    const { source, path, isReadId = false } = carried;
+    const filter = filterOf(carried, isReadId && !addressesOwnRecord(source, this.#steps.setup));
     const known = this.#values.find((one) => one.source === source && one.filter === filter);
     const name = known?.name ?? variableName(`v${this.#values.length + 1}`, path.at(-1) ?? '').toLowerCase();
     if (known === undefined) this.#values.push({ name, source, filter });

@@ -30,7 +30,7 @@ send() {
     -w '%{response_code}%{stderr}%{header_json}' "$@" 2>"$response.headers")
   [ "$(echo "$status" | cut -c1)xx" = "$class" ] && [ -z "$(jq '.errors[0] | values' "$response" 2>/dev/null)" ]
 }
-field() { jq -er --rawfile body "$response" "{headers: ., body: \$body} | $1" "$response.headers"; }
+field() { jq -er --arg run "$run" --rawfile body "$response" "{headers: ., body: \$body} | $1" "$response.headers"; }
 try() { "$1" && echo "$1" >>"$work/succeeded"; }
 snapshot() { sleep "$SETTLE"; measure >"$work/$1" || abort 'the database could not be read'; }
 begin() {

@@ -1,7 +1,7 @@
 /** Chooses the requests of the smoke test that a script sends before its writes. Pure. */
 import { markableOf } from '../workload/body-fields.ts';
-import { DISTINCTIVE, templateOf, type Template } from '../workload/carried-values.ts';
-import { fieldsIn, headerOf, type Noted } from '../workload/learned-requests.ts';
+import { DISTINCTIVE, templateOf, type Offer, type Template } from '../workload/carried-values.ts';
+import { fieldsIn, headerOf, pathOf, type Noted } from '../workload/learned-requests.ts';
 import { fromByteString, toByteString } from '../workload/shell-words.ts';
 import { cookieIssuers, isLogin } from '../workload/write-steps.ts';
 import { MARKER } from './shell.ts';
@@ -28,8 +28,13 @@ export const isPlainText = ({ captured: { body } }: Noted): boolean =>
 
 const sends = ({ captured }: Noted, text: string): boolean => asWord(text).test(`${captured.target} ${captured.body}`);
 
+const knownNames = new WeakMap<Noted, string[]>();
+
 /** The names that the smoke test has made up for the records of this step. */
-function namesOf(history: History, step: Noted): string[] {
+const namesOf = (history: History, step: Noted): string[] =>
+  knownNames.get(step) ?? knownNames.set(step, findNames(history, step)).get(step) ?? [];
+
+function findNames(history: History, step: Noted): string[] {
   if (step.kind !== 'write' || !history.get(step)?.appended.length) return [];
   const all = [...history.keys()];
   const isKnown = (name: string): boolean =>
@@ -41,16 +46,26 @@ function namesOf(history: History, step: Noted): string[] {
   );
 }
 
-/** A read may supply the id of a row that an earlier step has created, if it asks for a record of those steps and for no list of the user's. */
+const idsCreatedBy = (steps: readonly Noted[]): string[] =>
+  steps
+    .slice(-STEPS_MAX)
+    .flatMap(({ kind, records }) => (kind === 'write' && records?.created.map(({ id }) => id)) || []);
+
+/** Whether the read's path names a record of these steps. A query may be ignored or inexact, and then lists the user's records too. */
+export const addressesOwnRecord = ({ captured }: Noted, earlier: readonly Noted[]): boolean =>
+  idsCreatedBy(earlier).some((id) => DISTINCTIVE.test(id) && pathOf(captured).split('/').includes(id));
+
+/** Only a field in JSON has a record around it, by which a script can tell whose id it is. */
+const isInRecord = ([part, ...keys]: readonly string[]): boolean => part === 'body' && keys.length > 0;
+
+/** A read may supply the id of a row that an earlier step has created, if it asks for a record of those steps or searches for its name. */
 export function scriptTemplateOf(history: History, step: Noted, earlier: readonly Noted[]): Template {
-  const writes = earlier.slice(-STEPS_MAX).filter(({ kind }) => kind === 'write');
-  const ids = new Set(writes.flatMap(({ records }) => records?.created.map(({ id }) => id) ?? []));
-  const isOwn = ({ source, value }: { source: Noted; value: string }): boolean =>
+  const ids = new Set(idsCreatedBy(earlier));
+  const names = (): string[] => earlier.slice(-STEPS_MAX).flatMap((one) => namesOf(history, one));
+  const isOwn = ({ source, value, path }: Offer): boolean =>
     ids.has(value) &&
     sends(step, value) &&
-    [...[...ids].filter((id) => DISTINCTIVE.test(id)), ...writes.flatMap((one) => namesOf(history, one))].some((text) =>
-      sends(source, text),
-    );
+    (addressesOwnRecord(source, earlier) || (isInRecord(path) && names().some((name) => sends(source, name))));
   return templateOf(step, earlier, () => true, isOwn);
 }
 
@@ -61,8 +76,7 @@ export function scriptTemplateOf(history: History, step: Noted, earlier: readonl
 export function* stepsFor(history: History, start: Noted, writes: readonly Noted[]): Generator<Steps> {
   const all = [...history.keys()];
   const before = all.slice(0, all.indexOf(start)).filter((one) => one.captured.status < 400 && isPlainText(one));
-  const named = new Map<Noted, string[]>();
-  const namesIn = (step: Noted): string[] => named.get(step) ?? named.set(step, namesOf(history, step)).get(step) ?? [];
+  const namesIn = (step: Noted): string[] => namesOf(history, step);
   const needed = new Set<Noted>();
   const add = (step: Noted): void => {
     if (needed.has(step) || needed.size > STEPS_MAX) return;

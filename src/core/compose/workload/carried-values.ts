@@ -4,10 +4,16 @@ import { fieldsIn, jsonValuesSent, operationsOf, pathOf, type Captured, type Not
 import { valueAt, valuesIn, type ResponseValue } from './response-values.ts';
 import { toByteString } from './shell-words.ts';
 
-/** `encode` writes a new value as the request has the old one. */
-type Carried = { placeholder: string; source: Noted; path: string[]; encode: (value: string) => string };
+/** `encode` writes a new value as the request has the old one. `isReadId`: only `isOwn` has allowed it. */
+type Carried = {
+  placeholder: string;
+  source: Noted;
+  path: string[];
+  encode: (value: string) => string;
+  isReadId?: true;
+};
 export type Template = { captured: Captured; carried: Carried[] };
-type Offer = ResponseValue & { source: Noted };
+export type Offer = ResponseValue & { source: Noted };
 type Part = 'target' | 'header' | 'body';
 
 /** Random enough that an equal text in a request is no coincidence. */
@@ -121,16 +127,16 @@ export function templateOf(
   request: Noted,
   earlier: readonly Noted[],
   mayRepeat: (one: Noted) => boolean,
-  isOwn: (offer: { source: Noted; value: string }) => boolean = () => false,
+  isOwn: (offer: Offer) => boolean = () => false,
 ): Template {
   const { captured } = request;
   const carried: Carried[] = [];
-  const carry = ({ source, path }: Offer, encode: Carried['encode']): string => {
-    const placeholder = `${CARRIED}${carried.length}}`;
-    carried.push({ placeholder, source, path, encode });
+  const slots = [...fieldsIn(captured), ...captured.headers.map(([name, value]) => ({ name, value }))];
+  const carry = (offer: Offer, encode: Carried['encode']): string => {
+    const [placeholder, { source, path }] = [`${CARRIED}${carried.length}}`, offer];
+    carried.push({ placeholder, source, path, encode, ...(!mayCarry(offer, slots) && { isReadId: true }) });
     return placeholder;
   };
-  const slots = [...fieldsIn(captured), ...captured.headers.map(([name, value]) => ({ name, value }))];
   const offers = earlier
     .toReversed()
     .flatMap(offersOf)
