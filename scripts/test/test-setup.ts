@@ -5,5 +5,7 @@ import { takeTemporaryFolder } from './temporary-folder.mjs';
 export default function setUp(): () => void {
   const major = Number(process.versions.node.split('.')[0]);
   if (major < 24) throw new Error(`Node ${process.versions.node} runs the tests; they need 24. Use npm scripts.`);
+  // Otherwise the number of a sandbox's copies would depend on the machine.
+  process.env['ORRERY_COPIES'] ??= '1';
   return takeTemporaryFolder();
 }

@@ -19,6 +19,8 @@ const copyRequest = z.strictObject({
     })
     .optional(),
   allowsOutside: z.boolean().optional(),
+  /** The other copies of the same run. None of them may be learning. */
+  beside: z.array(z.string()).optional(),
   /** The user's consent to the plan's `losses`. */
   acceptsLoss: z.boolean().optional(),
 });
@@ -29,7 +31,7 @@ export type CopyRequest = z.output<typeof copyRequest>;
  * process id to `pidFile`, so that it is ended before the original is back.
  */
 export type ScriptSettings = { variables: Record<string, string>; commands: string | null; pidFile: string };
-export type OpenedCopy = { plan: CopyPlan; script: ScriptSettings };
+export type OpenedCopy = { name: string; plan: CopyPlan; script: ScriptSettings };
 
 export const copyMethods = {
   /** Changes nothing. Throws as `projects.open` does if the project is not found or its files are invalid. */
@@ -40,6 +42,8 @@ export const copyMethods = {
    * `outside-not-blocked`, and the errors of `projects.open`.
    */
   'copy.open': call<OpenedCopy>()(copyRequest),
+  /** How many copies like the open one the machine's cores and memory allow. One, if the project cannot be paused. */
+  'copy.room': call<number>()(nothing),
   /**
    * Deletes the copy, if there is one, and opens the original if it was open. Resolves with what was checked of the
    * original. Throws `original-not-started`.

@@ -6,7 +6,8 @@ import { requestInputs } from '#core/compose/workload/request-schema.ts';
 import type { ResilienceMessage } from '#core/compose/resilience/message.ts';
 import type { ResilienceProgress } from '#core/compose/resilience/runner/progress.ts';
 import { FAULT_NAMES } from '#core/compose/resilience/recording/events.ts';
-import { shard, WRITE_FAULTS } from '#core/compose/resilience/recording/experiment-events.ts';
+import { COPIES_MAX } from '#core/compose/resilience/experiments/model/shards.ts';
+import { part, shard, WRITE_FAULTS } from '#core/compose/resilience/recording/experiment-events.ts';
 import type { ResilienceReport } from '#core/compose/resilience/result/report.ts';
 import type { ProjectChanges } from '#core/shared/services/project-changes.ts';
 import { call, nothing, stream } from './methods.ts';
@@ -24,6 +25,9 @@ export const resilienceStart = z.strictObject({
       commandFailure: z.string().max(500).optional(),
       /** Tests only this part of the writes. */
       shard: shard.optional(),
+      /** The same among the copies of one run. The first names the data folders of the `others`, whose runs have started. */
+      part: part.optional(),
+      others: z.array(z.string()).max(COPIES_MAX).optional(),
       /** A baseline's requests, which are the first choice among the learned reads. */
       preferred: z.array(z.string()).max(500).optional(),
     })
@@ -53,6 +57,10 @@ export const resilienceStart = z.strictObject({
   isTemporary: z.boolean().optional(),
 });
 export type ResilienceStart = z.output<typeof resilienceStart>;
+
+/** The first copy holds the project's lock, and keeps the report of them all. */
+export const isFurtherCopy = ({ sandbox }: Pick<ResilienceStart, 'sandbox'>): boolean =>
+  sandbox?.part !== undefined && sandbox.others === undefined;
 
 /** What the user can name next, after a run without named requests: the requests that it `sent`, and the links it saw. */
 export type RequestOffer = { sent: string[]; links: OfferedLink[] };

@@ -10,6 +10,7 @@ import { englishText, joinMessages } from '#core/compose/resilience/texts/texts.
 import { EXIT, type ExitCode } from '../../shared/command-line/exit.ts';
 import { describeChanges } from './open.ts';
 import type { CommandPorts } from '../../shared/command-line/ports.ts';
+import { isOriginalDamaged } from '../sandbox/copy/original/original-project.ts';
 import { runCommand, type CommandEnd } from './resilience-command-run.ts';
 
 export type LearnOptions = {
@@ -68,7 +69,7 @@ export async function withLearned(
     renewLogins({ ...context, signal: AbortSignal.any([signal, ending.signal]) }).catch(() => undefined);
     return await test(learned.failure ?? undefined);
   } catch (error) {
-    if (!signal.aborted) throw error;
+    if (!signal.aborted || isOriginalDamaged(error)) throw error;
     ports.stderr('Inconclusive: stopped before the first check.\n');
     return EXIT.inconclusive;
   } finally {

@@ -4,6 +4,7 @@ import type { ResilienceStart } from '#contract/resilience-schema.ts';
 import { throwUsageError } from '#core/shared/input/parse-values.ts';
 import type { ResilienceMessage } from '#core/compose/resilience/message.ts';
 import { FAULT_NAMES, type AnyFault } from '#core/compose/resilience/recording/events.ts';
+import { checkCountOf, worthwhileCopies } from '#core/compose/resilience/planning/sandbox-estimate.ts';
 import { isOutage, sandboxFaults } from '#core/compose/resilience/planning/sandbox-faults.ts';
 import { englishText } from '#core/compose/resilience/texts/texts.ts';
 import { EXIT, type ExitCode } from '../../shared/command-line/exit.ts';
@@ -11,7 +12,9 @@ import { hostPanel, printProgress, withSeparateHome } from '../../shared/command
 import { withPanelOr } from '../../shared/command-line/panel-client.ts';
 import type { CommandPorts } from '../../shared/command-line/ports.ts';
 import { WRITES_NEED_COPY } from '../resilience/in-place.ts';
+import { isOriginalDamaged } from '../sandbox/copy/original/original-project.ts';
 import { announceProject, hasOpen } from './choose-project.ts';
+import { parseCopies, withCopies, writesOf, type Copy, type Host, type Plan } from './resilience-copies.ts';
 import { learns, withLearned, type LearnOptions } from './resilience-learn.ts';
 import type { CopyRequest } from '#contract/copy-schema.ts';
 import { portOf } from '#core/compose/sandbox/copy/host-app.ts';
@@ -24,6 +27,7 @@ export type SandboxOptions = LearnOptions & {
   app: string[];
   appPort?: string;
   shard?: string;
+  copies?: string;
   reproduce?: string;
   faults?: AnyFault[];
   only: string[];
@@ -55,6 +59,7 @@ export function checkSandboxOptions(options: SandboxOptions): void {
   if (appOf(options) && inPlace) throwUsageError('--app runs only in a copy, so it cannot be used with --in-place');
   if (options.reproduce !== undefined && inPlace)
     throwUsageError('--reproduce tries its scripts on a copy, so it cannot be used with --in-place');
+  parseCopies(options.copies);
   if (sandbox && inPlace) throwUsageError('use either --sandbox or --in-place');
   if (inPlace && (write.length > 0 || !faults.every(isOutage))) throwUsageError(WRITES_NEED_COPY);
   if (shardOf(options) && (inPlace || faultsOf(options).sandbox?.faults.length === 0))
@@ -75,54 +80,96 @@ export function faultsOf(options: SandboxOptions): Pick<ResilienceStart, 'faults
   };
 }
 
-/** Opens the copy, learns its writes, and runs `test`. The copy is gone when this resolves. */
+type Options = SandboxOptions & Pick<ResilienceStart, 'storeLogin'>;
+
+const printNotes = ({ stderr }: CommandPorts, notes: readonly ResilienceMessage[]): void =>
+  notes.forEach((note) => stderr(`${englishText(note)}.\n`));
+
+/** Opens a copy, learns its writes, and calls `use`. The copy is gone when this settles, and `onClosed` gets what was checked then. */
+async function onCopy(
+  { ports, client, signal }: Host,
+  request: CopyRequest,
+  options: Options,
+  { use, onClosed }: { use(copy: Copy): Promise<ExitCode>; onClosed(notes: ResilienceMessage[]): void },
+): Promise<ExitCode> {
+  const { name, script } = await printProgress(ports, client, signal, () =>
+    client.call('copy.open', request, { signal }),
+  );
+  let isOriginalBack = true;
+  try {
+    const { storeLogin, learnFrom } = options;
+    await client.call('sandbox.prepare', { storeLogin, hasCommand: learnFrom !== undefined }, { signal });
+    const useIt = (commandFailure?: string) => use({ client, home: ports.home, name, commandFailure });
+    return await (learns(options) ? withLearned({ ports, client, signal, options, script }, [], useIt) : useIt());
+  } catch (error) {
+    // That may also be the error of another copy, of which this one knows nothing.
+    isOriginalBack = !isOriginalDamaged(error);
+    throw error;
+  } finally {
+    ports.stderr('deleting the copy\n');
+    const notes = await client.call('copy.close', undefined);
+    if (isOriginalBack) onClosed(notes);
+  }
+}
+
+/** `setupMs` is how long the first one has taken. Two copies that may call the outside would disturb each other there. */
+async function countCopies(first: Copy, options: Options, setupMs: number): Promise<number> {
+  const { faults = [], shard } = faultsOf(options).sandbox ?? {};
+  if (options.learnFrom === undefined || faults.length === 0) return 1;
+  const writes = Math.ceil((await writesOf(first)).length / (shard?.count ?? 1));
+  const chosen = parseCopies(options.copies);
+  if (chosen !== undefined) return Math.min(chosen, writes);
+  if (options.write.length > 0 || options.allowOutside) return 1;
+  const worthwhile = worthwhileCopies(checkCountOf(writes, faults), setupMs);
+  return worthwhile === 1 ? 1 : Math.min(worthwhile, await first.client.call('copy.room', undefined));
+}
+
+/** Opens the copies, and runs `test` on them. They are gone when this resolves. */
 export async function inSandbox(
   ports: CommandPorts,
   project: OpenProjectInput,
-  options: SandboxOptions & Pick<ResilienceStart, 'storeLogin'>,
-  test: (client: Client, signal: AbortSignal, commandFailure?: string) => Promise<ExitCode>,
+  options: Options,
+  test: (copies: readonly [Copy, ...Copy[]], signal: AbortSignal) => Promise<ExitCode>,
 ): Promise<ExitCode> {
-  const { storeLogin } = options;
-  const print = (notes: readonly ResilienceMessage[]): void =>
-    notes.forEach((note) => ports.stderr(`${englishText(note)}.\n`));
-  const onCopy = async (client: Client, signal: AbortSignal): Promise<ExitCode> => {
-    const request = {
+  const onCopies = async (client: Client, signal: AbortSignal): Promise<ExitCode> => {
+    const wanted = {
       project,
       update: options.update === true,
       allowsOutside: options.allowOutside === true,
       app: appOf(options),
     };
     await announceProject(ports, client, project);
-    const { notes, losses, refusals } = await client.call('copy.plan', request, { signal });
-    print(refusals.length === 0 ? notes : []);
+    const { notes, losses, refusals } = await client.call('copy.plan', wanted, { signal });
+    printNotes(ports, refusals.length === 0 ? notes : []);
     const question = `${losses.map(englishText).join('. ')}.\nContinue?`;
     const acceptsLoss =
       options.yes ?? (refusals.length === 0 && losses.length > 0 && (await ports.confirm?.(question)));
-    const { script } = await printProgress(ports, client, signal, () =>
-      client.call('copy.open', { ...request, acceptsLoss }, { signal }),
-    );
-    try {
-      await client.call('sandbox.prepare', { storeLogin, hasCommand: options.learnFrom !== undefined }, { signal });
-      const context = { ports, client, signal, options, script };
-      return await (learns(options)
-        ? withLearned(context, [], (failure) => test(client, signal, failure))
-        : test(client, signal));
-    } finally {
-      ports.stderr('deleting the copy\n');
-      print(await client.call('copy.close', undefined));
-    }
+    const [host, request, startMs] = [{ ports, client, signal }, { ...wanted, acceptsLoss }, Date.now()];
+    const open: Plan['open'] = (other, beside, use) =>
+      onCopy(other, { ...request, beside: beside.map(({ name }) => name) }, options, {
+        use,
+        // The first copy has the last word on the project.
+        onClosed: (checked) => printNotes(ports, checked.slice(0, -1)),
+      });
+    return onCopy(host, request, options, {
+      async use(first) {
+        const count = await countCopies(first, options, Date.now() - startMs);
+        return withCopies(host, { count, open }, [first], (copies) => test(copies, signal));
+      },
+      onClosed: (checked) => printNotes(ports, checked),
+    });
   };
   const inRunningPanel = async (client: Client): Promise<ExitCode | null> => {
     if (!(await hasOpen(ports, client, project))) return null;
     const stop = new AbortController();
     ports.onSignal(() => stop.abort());
-    return onCopy(client, stop.signal).catch((error: unknown) => {
-      if (!stop.signal.aborted) throw error;
+    return onCopies(client, stop.signal).catch((error: unknown) => {
+      if (!stop.signal.aborted || isOriginalDamaged(error)) throw error;
       return EXIT.done;
     });
   };
   return (
     (await withPanelOr(ports.home, inRunningPanel, () => Promise.resolve(null))) ??
-    hostPanel(withSeparateHome(ports), ({ client, signal }) => onCopy(client, signal))
+    hostPanel(withSeparateHome(ports), ({ client, signal }) => onCopies(client, signal))
   );
 }

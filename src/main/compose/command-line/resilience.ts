@@ -3,7 +3,7 @@
  * project open, or else in one of its own.
  */
 import { copyFileSync } from 'node:fs';
-import { type Command, InvalidArgumentError } from 'commander';
+import { type Command, InvalidArgumentError, Option } from 'commander';
 import { ReportedError } from '#protocol/errors.ts';
 import type { Client, OpenProjectInput } from '#contract/contract.ts';
 import { resilienceStart, type ResilienceStart, type ResilienceState } from '#contract/resilience-schema.ts';
@@ -27,6 +27,7 @@ import { printNothingToTest } from './resilience-offer.ts';
 import { outsidePolicyOf, withOutsidePolicy, type OutsideOptions } from './resilience-outside.ts';
 import { progressPrinter } from './resilience-progress.ts';
 import { loadBaseline } from './resilience-baseline.ts';
+import { startOthers, type Copy } from './resilience-copies.ts';
 import { Heartbeat } from './resilience-heartbeat.ts';
 import { reportPrinter, type OutputOptions, type PrintReport } from './resilience-report.ts';
 import { checkSandboxOptions, faultsOf, inSandbox, type SandboxOptions } from './resilience-sandbox.ts';
@@ -88,6 +89,12 @@ export function addResilienceCommand(program: Command, act: RunAction): void {
       [],
     );
   addLearnOptions(command)
+    .addOption(
+      new Option(
+        '--copies <count>',
+        'divide the writes of --learn-from among this many copies (default: as many as pay off and fit)',
+      ).env('ORRERY_COPIES'),
+    )
     .option('--write <pattern>', 'test only this write: "POST /orders/*/items"; repeatable', collectValues, [])
     .option(
       '--expect <text>',
@@ -266,26 +273,31 @@ async function resilience(
   if (options.inPlace) checkInPlace(settings);
   let hasReport = false;
   const test = async (
-    client: Client,
+    [{ client, commandFailure }, ...others]: readonly [Pick<Copy, 'client' | 'commandFailure'>, ...Copy[]],
     signal: AbortSignal,
     isOwn: boolean,
-    commandFailure?: string,
   ): Promise<ExitCode> => {
     const isTemporary =
       !options.inPlace || (isOwn && (await client.call('cluster.picture', undefined)).project?.before !== 'running');
-    const { run, failure } = await follow({ heartbeat, limitMs }, client, signal, {
+    const start: ResilienceStart = {
       ...(learns(options) && { usesLearned: true }),
       ...settings,
       sandbox: settings.sandbox && { ...settings.sandbox, commandFailure },
       isTemporary,
       update: update && !isTemporary && !learns(options),
-    });
+    };
+    const { run, failure } = await follow({ heartbeat, limitMs }, client, signal, await startOthers(start, others));
     if (save !== undefined && run?.recording) withFile(save, () => copyFileSync(run.recording ?? '', save));
     if (failure === null) {
       hasReport = Boolean(run?.report);
       const code = run?.report ? print(run.report, run) : EXIT.done;
       if (run?.report && options.reproduce)
-        await writeScripts(ports, { client, signal }, run.report, options.reproduce);
+        await writeScripts(
+          ports,
+          { clients: [client, ...others.map((one) => one.client)], signal },
+          run.report,
+          options.reproduce,
+        );
       return code;
     }
     const error = new ReportedError(failure.code, failure.error, failure.details);
@@ -298,9 +310,9 @@ async function resilience(
     printNothingToTest(ports, run, options);
     return EXIT.inconclusive;
   };
-  const testLearned: typeof test = async (client, signal, isOwn) => {
+  const testLearned = async (client: Client, signal: AbortSignal, isOwn: boolean): Promise<ExitCode> => {
     ports.stderr(`${describeInPlace(await client.call('cluster.picture', undefined), settings)}\n`);
-    const run = () => test(client, signal, isOwn);
+    const run = () => test([{ client, commandFailure: undefined }], signal, isOwn);
     const learnAndRun = () => withLearned({ ports, client, signal, options, isOwn }, options.preferred, run);
     return withOutsidePolicy(ports, client, outside, learns(options) ? learnAndRun : run);
   };
@@ -315,9 +327,7 @@ async function resilience(
   const code = options.inPlace
     ? ((await withPanelOr(ports.home, inRunningPanel, () => Promise.resolve(null))) ??
       (await withProject(ports, wanted, ({ client, signal }) => testLearned(client, signal, true))))
-    : await inSandbox(ports, wanted, { ...options, storeLogin }, (client, signal, failure) =>
-        test(client, signal, false, failure),
-      );
+    : await inSandbox(ports, wanted, { ...options, storeLogin }, (copies, signal) => test(copies, signal, false));
   // If a signal stopped the run before it had a report, do not exit with success.
   if (hasReport || code !== EXIT.done) return code;
   ports.stderr('Inconclusive: stopped before the first check.\n');

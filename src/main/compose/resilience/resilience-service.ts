@@ -2,7 +2,12 @@
 import path from 'node:path';
 import { OrreryError, toOrreryError } from '#protocol/errors.ts';
 import type { Client, HandlersOf } from '#contract/contract.ts';
-import type { ResilienceRun, ResilienceStart, ResilienceState } from '#contract/resilience-schema.ts';
+import {
+  isFurtherCopy,
+  type ResilienceRun,
+  type ResilienceStart,
+  type ResilienceState,
+} from '#contract/resilience-schema.ts';
 import { message } from '#core/compose/resilience/message.ts';
 import type { RecordedEvent } from '#core/compose/resilience/recording/events.ts';
 import { mergeReports, withFixes } from '#core/compose/resilience/result/comparison.ts';
@@ -148,7 +153,7 @@ export class ResilienceService {
     signal: AbortSignal,
   ): Promise<void> {
     const client = this.#connect();
-    const previous = this.#state.value?.report ?? null;
+    const previous = isFurtherCopy(start) ? null : (this.#state.value?.report ?? null);
     const run: ResilienceRun = { report: null, recording: null, outputs: this.#state.value?.run?.outputs ?? {} };
     let [file, ending]: [RecordingFile | null, Partial<ResilienceState>] = [null, {}];
     const logTexts = new Map(Object.entries(run.outputs));
@@ -174,7 +179,8 @@ export class ResilienceService {
       if (start.reads?.length) result.notes.push(message('resilience.note.reads-untested'));
       run.report = withFixes(previous, copy === undefined ? result : onCopy(result));
       // A run that was stopped before its first verdict does not change the last report.
-      if (result.end !== 'stopped' || result.leftWorking === false || coverageOf(result).judged > 0) {
+      const isKept = result.end !== 'stopped' || result.leftWorking === false || coverageOf(result).judged > 0;
+      if (isKept && !isFurtherCopy(start)) {
         const report = mergeReports(previous, run.report);
         await this.#saved.add(run.report);
         ending = { report, mayHaveFollowedLinks: undefined };

@@ -42,7 +42,7 @@ import { ReplicaCheck } from './noise/replica-check.ts';
 import { Tester, type Context } from './lab/tester.ts';
 import type { Gap } from './cases/two-clients.ts';
 import { onSameRecord } from './cases/variants.ts';
-import { isInShard } from '#core/compose/resilience/experiments/model/shards.ts';
+import { whyNotOwn } from '#core/compose/resilience/experiments/model/shards.ts';
 
 const COUNTER_REPEATS = 6;
 
@@ -57,9 +57,9 @@ export class Procedure {
     this.#races = new Races(context, this.#tester);
   }
 
-  async run(): Promise<void> {
+  async run(hasTraffic: boolean): Promise<void> {
     try {
-      await this.#runChecks();
+      await this.#runChecks(hasTraffic);
     } finally {
       this.#noteSideEffects();
     }
@@ -76,7 +76,7 @@ export class Procedure {
     if (names) this.#note(message('resilience.write.disguised', { names }));
   }
 
-  async #runChecks(): Promise<void> {
+  async #runChecks(hasTraffic: boolean): Promise<void> {
     const { experiments, record } = this.#context;
     const learner = new Learner(this.#context, this.#tester);
     const replicas = new ReplicaCheck(this.#context, this.#tester, learner);
@@ -91,8 +91,8 @@ export class Procedure {
       await this.#check(write, 'twice', () => this.#sendTwice(write));
       await this.#tester.settle();
     };
-    // The pairs and the outages are chosen among all writes, so every shard has to know them.
-    if (experiments.setting.faults.every((fault) => ['cut', 'twice', 'kill'].includes(fault)))
+    // The pairs, the outages and the traffic are chosen among all writes, so every shard has to know them.
+    if (!hasTraffic && experiments.setting.faults.every((fault) => ['cut', 'twice', 'kill'].includes(fault)))
       for (const write of this.#testable.filter((one) => !this.#isOwn(one)))
         record({
           type: 'write-untested',
@@ -178,8 +178,8 @@ export class Procedure {
   }
 
   #isOwn(write: number): boolean {
-    const { writes, shard } = this.#context.experiments.setting;
-    return isInShard(writes[write]?.request ?? '', shard);
+    const { setting } = this.#context.experiments;
+    return whyNotOwn(setting.writes[write]?.request ?? '', setting) === undefined;
   }
 
   /** No single write ends the run. */

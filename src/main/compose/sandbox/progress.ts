@@ -1,20 +1,15 @@
 /** Reports how far a sandbox's experiments have come, and what they have found so far. */
 import { edgeOf, edgeText, type ServiceEdge } from '#core/compose/resilience/edge.ts';
 import { FAULTS } from '#core/compose/resilience/planning/faults.ts';
+import { CHECK_MS, checkCountOf } from '#core/compose/resilience/planning/sandbox-estimate.ts';
 import type { RecordedEvent, TrafficFault } from '#core/compose/resilience/recording/events.ts';
 import { meetsFewWrites, type WriteFault } from '#core/compose/resilience/recording/experiment-events.ts';
 import type { ResilienceReport } from '#core/compose/resilience/result/report.ts';
 import type { SandboxAssessment } from '#core/compose/resilience/result/sandbox-report.ts';
 import type { ResilienceOptions } from '../resilience/run-resilience.ts';
 
-/** For the estimate, until the first check has been timed. */
-const CHECK_MS = 4_000;
 /** This note explains why a run is slow, so it cannot wait for the report. */
 export const THROTTLED = 'resilience.write.throttled';
-
-/** An outage meets only a few writes, and counts once. */
-const checksOf = (writes: number, faults: readonly WriteFault[]): number =>
-  faults.reduce((sum, fault) => sum + (meetsFewWrites(fault) ? Math.min(1, writes) : writes), 0);
 
 /** `calls` are those of the smoke test. */
 type Work = { writes: number; faults: readonly WriteFault[]; calls: readonly ServiceEdge[] };
@@ -33,7 +28,7 @@ export class Progress {
   #report: ResilienceReport;
 
   constructor(options: ResilienceOptions, assessment: SandboxAssessment, { writes, faults, calls }: Work) {
-    [this.#options, this.#assessment, this.#total] = [options, assessment, checksOf(writes, faults)];
+    [this.#options, this.#assessment, this.#total] = [options, assessment, checkCountOf(writes, faults)];
     const connections = new Set(calls.map(edgeText)).size;
     this.#trafficMs = options.faults.reduce(
       (sum, fault) => sum + connections * (FAULTS[fault as TrafficFault]?.typicalMs ?? 0),
@@ -64,7 +59,7 @@ export class Progress {
     this.#report = this.#assessment.report(Date.now());
     const { writes = [], sandbox } = this.#report;
     const tested = writes.filter(({ reason }) => reason === undefined).length;
-    this.#total = Math.max(this.#done.size, checksOf(tested, sandbox?.faults ?? []));
+    this.#total = Math.max(this.#done.size, checkCountOf(tested, sandbox?.faults ?? []));
     queueMicrotask(() => this.#publish());
     const found = writes.flatMap(({ cells }) => cells.flatMap(({ weaknesses }) => weaknesses));
     return found.flatMap(({ differences }) => differences);

@@ -25,7 +25,7 @@ import { confirmRivals, type Rival } from './cases/rival-reads.ts';
 import type { Services } from './stores/services.ts';
 import type { TrackedStores } from './stores/tracked-stores.ts';
 import { readNameOf, Writes } from './journey/writes.ts';
-import type { Shard } from '#core/compose/resilience/experiments/model/shards.ts';
+import { COPIES_MAX, type Shard } from '#core/compose/resilience/experiments/model/shards.ts';
 import { Progress, THROTTLED } from './progress.ts';
 
 export type Site = {
@@ -40,15 +40,21 @@ export type Site = {
 /** `rivals` and `callbacks` may turn out to be writes too. */
 type Learned = { writes: readonly LearnedWrite[]; rivals: readonly Rival[]; callbacks: readonly Callback[] };
 
+/** The texts of a run's values are known under this time, so no two of its copies may have the same. */
+function startOf(part: Shard | undefined): number {
+  const nowMs = Date.now();
+  return part === undefined ? nowMs : nowMs - ((nowMs - part.index) % COPIES_MAX);
+}
+
 /** Resolves with the assessment, also if `signal` aborts. */
 export async function runExperiments(
   options: ResilienceOptions,
   site: Site,
   learned: Learned,
-  { faults, shard }: { faults: WriteFault[]; shard?: Shard | undefined },
+  { faults, shard, part }: { faults: WriteFault[]; shard?: Shard | undefined; part?: Shard | undefined },
 ): Promise<SandboxAssessment> {
   const { client, signal, onEvents, logTexts, arrivalMs } = options;
-  const began: EventOf<'began'> = { type: 'began', atMs: Date.now(), project: site.project, faults: [], only: [] };
+  const began: EventOf<'began'> = { type: 'began', atMs: startOf(part), project: site.project, faults: [], only: [] };
   const [assessment, values, closing] = [new SandboxAssessment(began), new Values(), new AbortController()];
   const run = { startedAtMs: began.atMs, trialCount: 0, timeline: { exits: site.services.exits } };
   const { nodes } = await client.call('cluster.picture', undefined);
@@ -79,7 +85,7 @@ export async function runExperiments(
   const bench = benchFor(writes);
   bench.writes.queries = await findQueries(bench, site.journey.steps);
   const setup = { ...watched.setting, ...describeNoise(options, site.journey, polls), ...describeWrites(bench.writes) };
-  record({ type: 'sandbox', atMs: Date.now(), faults, ...(shard && { shard }), ...setup });
+  record({ type: 'sandbox', atMs: Date.now(), faults, ...(shard && { shard }), ...(part && { part }), ...setup });
   bench.writes.onThrottled = noteEachServiceOnce(record);
   for (const note of [...(options.notes ?? []), ...openingNotesOf(site)])
     record({ type: 'note', atMs: Date.now(), note });
@@ -93,7 +99,8 @@ export async function runExperiments(
       progress.begin(writes[write]?.label ?? '', fault);
     };
     const onFault = (point: ServiceEdge): void => progress.inject(point);
-    if (experiments) await new Procedure({ bench, experiments, arrivalMs, record, onFault }, onCheck).run();
+    if (experiments)
+      await new Procedure({ bench, experiments, arrivalMs, record, onFault }, onCheck).run(options.faults.length > 0);
   } catch (error) {
     if (!signal.aborted) throw error;
   } finally {

@@ -1,7 +1,7 @@
 /** Tests the writes of a disposable copy: first one at a time from a saved state, then under outages and traffic. */
 import { messageOf, OrreryError } from '#protocol/errors.ts';
 import type { Client, HandlersOf, InputOf } from '#contract/contract.ts';
-import type { ResilienceStart } from '#contract/resilience-schema.ts';
+import { isFurtherCopy, type ResilienceStart } from '#contract/resilience-schema.ts';
 import type { Reproduction, SeenWrite } from '#contract/sandbox-schema.ts';
 import { message } from '#core/compose/resilience/message.ts';
 import { sandboxRefusal } from '#core/compose/sandbox/copy/refusals.ts';
@@ -32,6 +32,7 @@ import { trackStores, type TrackedStores } from './stores/tracked-stores.ts';
 import { FileStores } from './stores/file-stores.ts';
 import { FILES } from '#protocol/file-client.ts';
 import { scriptEnvironment } from './copy/gateway/script-environment.ts';
+import { withOtherCopies } from './other-copies.ts';
 import { reproduce, type Findings } from './reproduce.ts';
 
 type Dependencies = {
@@ -124,13 +125,17 @@ export class SandboxService {
    * Throws `bad-usage` before `sandbox.prepare` or if a pattern names no write, `sandbox-refused` for a request to this
    * machine, and as `runResilience` does.
    */
-  async run(given: SandboxOptions): Promise<ResilienceReport> {
+  run(options: SandboxOptions): Promise<ResilienceReport> {
+    return withOtherCopies(options, (own) => this.#run(own));
+  }
+
+  async #run(given: SandboxOptions): Promise<ResilienceReport> {
     const { client, signal } = given;
     const [tracked, copy] = [this.#tracked, this.#dependencies.copy()];
     if (tracked === null || copy === null) return throwUsageError('the sandbox has not been prepared');
     const snapshot = await client.call('cluster.picture', undefined);
     refuseHostRequests(given, snapshot);
-    const releaseLock = lockForRun(snapshot);
+    const releaseLock = isFurtherCopy(given) ? () => undefined : lockForRun(snapshot);
     tracked.findings = undefined;
     const { commandFailure: failure } = given.sandbox;
     const notes = [...copy.notes, ...(failure ? [message('resilience.write.command-failed', { failure })] : [])];

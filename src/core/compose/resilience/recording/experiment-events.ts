@@ -223,9 +223,13 @@ export const experimentFields = experiment.shape;
 
 export const shard = z.object({ index: z.int().min(1), count: z.int().min(1) });
 
+export const part = shard.extend({ index: z.int().min(0) });
+
 export const sandboxFields = {
   /** The writes of the other shards are only learned, and raced with those of this one. */
   shard: shard.exactOptional(),
+  /** The same among the copies of one run. */
+  part: part.exactOptional(),
   faults: z.array(z.enum(WRITE_FAULTS)),
   /** The services whose changes are read, and those of them that hold keys instead of tables. */
   stores: z.array(text),

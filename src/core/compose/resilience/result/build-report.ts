@@ -13,21 +13,29 @@ import { TRAFFIC_FAULTS, type RecordedEvent } from '../recording/events.ts';
 import { Assessment } from './assessment.ts';
 import type { Cell } from '../claims/cell.ts';
 import { REPORT_VERSION, type ConnectionRow, type ResilienceReport } from './report.ts';
+import { combineParts } from './parts.ts';
 import { SandboxAssessment } from './sandbox-report.ts';
 import type { Untested } from '../planning/plan.ts';
 
 /** Judges a recording. Gives the report of the run that wrote it. */
 export function replay(events: readonly RecordedEvent[]): ResilienceReport {
-  const [[first], endMs] = [events, events.at(-1)?.atMs ?? 0];
-  const isSandbox = first?.type === 'began' && events.some(({ type }) => type === 'sandbox');
-  const sandbox = isSandbox ? new SandboxAssessment(first) : null;
+  const endMs = events.reduce((latest, { atMs }) => Math.max(latest, atMs), 0);
+  // The experiments of each copy, and the run under traffic, have a beginning of their own.
+  const starts = events.flatMap(({ type }, index) => (type === 'began' || index === 0 ? index : []));
+  const sandboxes: SandboxAssessment[] = [];
   let traffic: Assessment | null = null;
-  for (const event of events.slice(Number(isSandbox))) {
-    if (event.type === 'began') traffic ??= new Assessment();
-    (traffic ?? sandbox)?.add(event);
+  for (const section of starts.map((start, index) => events.slice(start, starts[index + 1]))) {
+    const [began] = section;
+    const isSandbox = began?.type === 'began' && section.some(({ type }) => type === 'sandbox');
+    const assessment = isSandbox ? new SandboxAssessment(began) : (traffic ??= new Assessment());
+    if (assessment instanceof SandboxAssessment) sandboxes.push(assessment);
+    for (const event of section.slice(Number(isSandbox))) assessment.add(event);
   }
-  const report =
-    sandbox?.report(endMs, traffic && buildReport(traffic, endMs)) ?? buildReport(traffic ?? new Assessment(), endMs);
+  const [first, ...others] = sandboxes;
+  const report = combineParts(
+    first?.report(endMs, traffic && buildReport(traffic, endMs)) ?? buildReport(traffic ?? new Assessment(), endMs),
+    others.map((one) => one.report(endMs)),
+  );
   return report.end === undefined
     ? { ...report, end: 'stopped', notes: [...report.notes, message('resilience.note.cut-short')] }
     : report;

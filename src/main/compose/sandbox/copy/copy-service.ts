@@ -22,6 +22,7 @@ import { copyEngine } from './copy-engine.ts';
 import { ProjectCopy, type CopyContext, type FileAccess } from './project-copy.ts';
 import { untilReady } from './readiness.ts';
 import { checkNotCopied, removeAbandonedCopies } from './restore.ts';
+import { roomForCopies } from './room.ts';
 import { surveyProject, type Survey } from './survey.ts';
 
 export type CopyServices = { projects: Projects; guard: OutsideGuard; leases: LeaseHolder; home: string };
@@ -115,6 +116,7 @@ export class CopyService {
           return opened;
         });
       },
+      'copy.room': async () => roomForCopies((await this.#context()).target, projects.required().session),
       'copy.close': async () => {
         this.#opening?.cancel.abort();
         await this.#opening?.done;
@@ -135,7 +137,7 @@ export class CopyService {
   async #survey(request: CopyRequest, context: CopyContext, signal: AbortSignal): Promise<Survey> {
     await removeAbandonedCopies(context.target.engine);
     const survey = await surveyProject(request, { ...context, signal });
-    await checkNotCopied(context.target.engine, survey.plan.project);
+    await checkNotCopied(context.target.engine, survey.plan.project, request.beside);
     return survey;
   }
 
@@ -179,7 +181,7 @@ export class CopyService {
       remove: () => copy.remove(),
     };
     try {
-      await copy.claim();
+      await copy.claim(request.beside);
       await copy.build(survey, signal);
       await copy.networks.create(survey);
       signal.throwIfAborted();
@@ -188,7 +190,7 @@ export class CopyService {
       const open = await projects.attachCopy({ ...info, copy: copy.name }, copy.runTarget.place, openCopy);
       await this.#start(open, { copy, survey, block }, signal);
       this.#copy = copy;
-      return { plan, script: await copy.scripts(survey) };
+      return { name: copy.name, plan, script: await copy.scripts(survey) };
     } catch (cause) {
       const error = signal.aborted
         ? new OrreryError('compose-cancelled')

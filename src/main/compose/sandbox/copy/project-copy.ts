@@ -91,7 +91,7 @@ export class ProjectCopy {
   }
 
   /** Makes sure that the original comes back whatever happens to this process. Throws `run-in-progress`. */
-  async claim(): Promise<void> {
+  async claim(beside: readonly string[] = []): Promise<void> {
     const { target, leases, home } = this.#context;
     const { name, original, folder } = this.#record;
     await settleAll([
@@ -99,7 +99,7 @@ export class ProjectCopy {
       target.copies.keep(this.#record, 'test').then((keeper) => (this.#keeper = keeper)),
     ]);
     leases.setEnd(name, Date.now() + LEASE_MS);
-    await checkNotCopied(target.engine, original, name);
+    await checkNotCopied(target.engine, original, [name, ...beside]);
     await target.copies.record(this.#record, 'folder', folder);
     // The Compose file has the project's secrets.
     mkdirSync(folder, { recursive: true, mode: 0o700 });

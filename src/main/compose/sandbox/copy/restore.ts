@@ -71,9 +71,13 @@ export async function removeAbandonedCopies(engine: ContainerEngine): Promise<vo
 }
 
 /** Throws `run-in-progress` if the project has a copy other than `own`. */
-export async function checkNotCopied(engine: ContainerEngine, project: string, own?: string): Promise<void> {
+export async function checkNotCopied(
+  engine: ContainerEngine,
+  project: string,
+  own: readonly string[] = [],
+): Promise<void> {
   const copies = engine.helpers === undefined ? [] : await copyEngine(engine).copies.list();
-  if (copies.some(({ name, original, keptFor }) => keptFor !== null && original === project && name !== own))
+  if (copies.some(({ name, original, keptFor }) => keptFor !== null && original === project && !own.includes(name)))
     throw new OrreryError('run-in-progress', { what: `A test on a copy of ${project}` });
 }
 

@@ -4,6 +4,16 @@ import type { ResilienceMessage } from '../../message.ts';
 
 export const coverageTexts: Record<ResilienceMessage['text'], Text> = {
   'resilience.write.untested.excluded': ['not chosen', 'non choisie', 'no elegida'],
+  'resilience.write.untested.elsewhere': [
+    'the copy that was to test it has not reached it',
+    'la copie qui devait la tester ne l’a pas atteinte',
+    'la copia que debía probarla no llegó a ella',
+  ],
+  'resilience.write.copy-failed': [
+    'One of the copies has ended early: {reason}',
+    'L’une des copies s’est arrêtée prématurément : {reason}',
+    'Una de las copias terminó antes de tiempo: {reason}',
+  ],
   'resilience.write.shard': ['shard {index} of {count}', 'lot {index} sur {count}', 'lote {index} de {count}'],
   'resilience.write.untested.read': [
     'it is a GET that stores something; name it with --write',

@@ -28,7 +28,7 @@ import {
 } from '../model/write-row.ts';
 import { holdsOf } from '../cases/hold-points.ts';
 import { canInject } from '../cases/in-process.ts';
-import { isInShard } from '../model/shards.ts';
+import { whyNotOwn } from '../model/shards.ts';
 import { harmRankOf } from './harm.ts';
 import { statementOrderOf } from './statement-order.ts';
 
@@ -46,14 +46,14 @@ export const changesOf = (normal: NormalOutcome): string[] =>
 
 /** `runMs` is when the run began. */
 export function writeRowsOf(experiments: Experiments, runMs: number): WriteRow[] {
-  const { writes, faults, shard } = experiments.setting;
+  const { writes, faults } = experiments.setting;
   const checks = Map.groupBy(
     experiments.all.flatMap((one) => experiments.writesIn(one).map((write) => ({ one, write }))),
     ({ one, write }) => `${write} ${experiments.faultOf(one)}`,
   );
   return writes.map(({ request, appended, reads }, write): WriteRow => {
-    if (!isInShard(request, shard))
-      return { request, changes: appended, cells: [], reason: message('resilience.write.untested.excluded') };
+    const foreign = whyNotOwn(request, experiments.setting);
+    if (foreign) return { request, changes: appended, cells: [], reason: foreign };
     const reason = experiments.untested.get(write);
     const normal = experiments.normalOf(write);
     const cells = faults.flatMap((fault) => {

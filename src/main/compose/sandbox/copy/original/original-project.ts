@@ -1,5 +1,5 @@
 /** Suspends the user's project for a moment, resumes it, and checks that it is as it was. */
-import { OrreryError } from '#protocol/errors.ts';
+import { OrreryError, toOrreryError } from '#protocol/errors.ts';
 import { loginsIn } from '#core/compose/failover/launch.ts';
 import { message, type ResilienceMessage } from '#core/compose/resilience/message.ts';
 import { isUp } from '#core/compose/sandbox/copy/services.ts';
@@ -22,6 +22,8 @@ export async function resumeOriginal(target: CopyEngine, copy: CopyRecord, mayBe
   const notStarted = ids.length === 0 ? '' : await startOriginal(target, copy.original, ids, mayBeStopping);
   return { failures: [...failures, notStarted].filter(Boolean), moved };
 }
+
+export const isOriginalDamaged = (error: unknown): boolean => toOrreryError(error).code === 'original-not-started';
 
 type Before = { containers: OriginalContainer[]; volumes: string[] };
 

@@ -1,0 +1,28 @@
+/** Combines what the copies of one run have found. Only the first of them tests under traffic. Pure. */
+import { isElsewhere } from '../experiments/model/shards.ts';
+import type { ResilienceReport } from './report.ts';
+
+/** A part without an end gives a report without one. */
+export function combineParts(first: ResilienceReport, others: readonly ResilienceReport[]): ResilienceReport {
+  if (others.length === 0 || first.sandbox === undefined) return first;
+  const parts = [first, ...others];
+  const rows = Map.groupBy(
+    parts.flatMap(({ writes = [] }) => writes),
+    ({ request }) => request,
+  );
+  const notes = new Map(parts.flatMap((part) => part.notes).map((note) => [JSON.stringify(note), note]));
+  const ends = parts.map((part) => part.end);
+  const end = ([undefined, 'aborted', 'stopped', 'complete'] as const).find((one) => ends.includes(one));
+  const { end: _, ...rest } = first;
+  return {
+    ...rest,
+    ...(end && { end }),
+    tookMs: Math.max(...parts.map(({ startedAtMs, tookMs }) => startedAtMs + tookMs)) - first.startedAtMs,
+    writes: [...rows.values()].flatMap((same) => same.find((row) => !isElsewhere(row)) ?? same.slice(0, 1)),
+    sandbox: {
+      ...first.sandbox,
+      experiments: parts.reduce((sum, { sandbox }) => sum + (sandbox?.experiments ?? 0), 0),
+    },
+    notes: [...notes.values()],
+  };
+}
