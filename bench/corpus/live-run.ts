@@ -24,7 +24,14 @@ export async function runHalf({ name, args = [] }: Case, half: Half, options: Li
   const base = path.join(output, `${name}-${half}`);
   const recording = recordingOf(name, half, output);
   const port = await freePort();
-  const env = { V: half, PORT: String(port), COMPOSE_PROJECT_NAME: `${name}-${half}-${port}`, ORRERY_HOME: base };
+  // The halves already run side by side.
+  const env = {
+    ORRERY_COPIES: '1',
+    V: half,
+    PORT: String(port),
+    COMPOSE_PROJECT_NAME: `${name}-${half}-${port}`,
+    ORRERY_HOME: base,
+  };
   await using report = await open(`${base}.json`, 'w');
   await using log = await open(`${base}.log`, 'w');
   signal.throwIfAborted();

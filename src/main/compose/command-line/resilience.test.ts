@@ -20,6 +20,7 @@ test.each([
   [['--shard', '0/2'], 'like 2/4'],
   [['--shard', '3/2'], 'like 2/4'],
   [['--shard', '1/2', '--in-place'], 'tests none'],
+  [['--copies', '0'], 'from 1 to 8'],
   [['--reproduce', folder, '--in-place'], 'on a copy'],
   [['--reproduce', large], 'large.json'],
 ])('%j is bad usage', async (options, reason) => {

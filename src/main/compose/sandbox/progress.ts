@@ -23,6 +23,8 @@ export class Progress {
   #total: number;
   /** A write with a late job ends its checks twice. */
   readonly #done = new Set<string>();
+  /** The mean time of the first `count` checks. One that is still waiting would make the estimate rise and fall. */
+  #timed = { count: 0, checkMs: CHECK_MS };
   #trial: { fault: WriteFault; edge: string; point?: ServiceEdge } | null = null;
   /** Building a report judges every experiment so far, so it is renewed only after news. */
   #report: ResilienceReport;
@@ -74,13 +76,13 @@ export class Progress {
 
   #publish(): void {
     const [done, of] = [this.#done.size, this.#total];
-    const checkMs = done === 0 ? CHECK_MS : (Date.now() - this.#startMs) / done;
+    if (done > this.#timed.count) this.#timed = { count: done, checkMs: (Date.now() - this.#startMs) / done };
     this.#options.onProgress({
       step: 'trying',
       trial: this.#trial,
       done,
       of,
-      leftMs: Math.round(checkMs * Math.max(0, of - done)) + this.#trafficMs,
+      leftMs: Math.round(this.#timed.checkMs * Math.max(0, of - done)) + this.#trafficMs,
       report: this.#report,
       warnings: this.#report.notes.filter(({ text }) => text === THROTTLED),
     });

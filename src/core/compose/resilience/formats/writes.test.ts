@@ -16,6 +16,7 @@ import { causesOf } from '../result/causes.ts';
 import { withFixes } from '../result/comparison.ts';
 import { headlineOf } from '../result/coverage.ts';
 import { findingsOf } from '../result/findings.ts';
+import { writesWithoutVerdict } from '../result/open-results.ts';
 import type { ResilienceReport } from '../result/report.ts';
 import { findingRows, ignoreOffer } from './finding-rows.ts';
 import { reportHtml } from './report-html.ts';
@@ -326,6 +327,23 @@ test('the shards of a run together judge each write once', () => {
   expect(judged.toSorted()).toEqual(REQUESTS.slice(0, 3).toSorted());
   expect(shards.filter((one) => outcomeOf(one, null) === 'failed')).toHaveLength(1);
   expect(headlineOf(shards[1] as ResilienceReport)).toContain('shard 2 of 3');
+});
+
+test('the copies of a run give the report of one, and the writes of a missing copy are not tested', () => {
+  const partsOf = (defects: Defects, ...indexes: number[]) =>
+    replay(
+      indexes.flatMap((index) =>
+        notesOf(defects).events.map((event) =>
+          event.type === 'sandbox' ? { ...event, part: { index, count: 2 } } : event,
+        ),
+      ),
+    );
+  const defects = { losesFeed: true, keepsName: true };
+  expect(partsOf(defects, 0, 1, 2).writes).toEqual(reportOf(defects).writes);
+  const untestedIn = (report: ResilienceReport) => writesWithoutVerdict(report).length;
+  const [first = 0, second = 0] = [1, 2].map((index) => untestedIn(partsOf({}, index)));
+  expect([untestedIn(partsOf({}, 1, 2)), first + second]).toEqual([1, REQUESTS.length + 1]);
+  expect(Math.min(first, second)).toBeGreaterThan(1);
 });
 
 test('a smoke test that has failed is inconclusive without a baseline', () => {

@@ -1,6 +1,21 @@
 /** Combines what the copies of one run have found. Only the first of them tests under traffic. Pure. */
 import { isElsewhere } from '../experiments/model/shards.ts';
+import { message, type ResilienceMessage } from '../message.ts';
 import type { ResilienceReport } from './report.ts';
+
+/** A note of the experiments that only lists requests, and perhaps counts them. */
+const isList = ({ text, values = {} }: ResilienceMessage): boolean =>
+  text.startsWith('resilience.write.') && /^(?:count,)?request$/.test(String(Object.keys(values).toSorted()));
+
+function combineNotes(notes: readonly ResilienceMessage[]): ResilienceMessage[] {
+  const groups = Map.groupBy(notes, (note) => (isList(note) ? note.text : JSON.stringify(note)));
+  return [...groups.values()].flatMap((same) => {
+    const [first] = same;
+    if (first === undefined || same.length === 1 || !isList(first)) return first ?? [];
+    const requests = new Set(same.flatMap(({ values }) => String(values?.['request']).split(', ')));
+    return message(first.text, { request: [...requests].join(', '), count: requests.size });
+  });
+}
 
 /** A part without an end gives a report without one. */
 export function combineParts(first: ResilienceReport, others: readonly ResilienceReport[]): ResilienceReport {
@@ -10,7 +25,6 @@ export function combineParts(first: ResilienceReport, others: readonly Resilienc
     parts.flatMap(({ writes = [] }) => writes),
     ({ request }) => request,
   );
-  const notes = new Map(parts.flatMap((part) => part.notes).map((note) => [JSON.stringify(note), note]));
   const ends = parts.map((part) => part.end);
   const end = ([undefined, 'aborted', 'stopped', 'complete'] as const).find((one) => ends.includes(one));
   const { end: _, ...rest } = first;
@@ -23,6 +37,6 @@ export function combineParts(first: ResilienceReport, others: readonly Resilienc
       ...first.sandbox,
       experiments: parts.reduce((sum, { sandbox }) => sum + (sandbox?.experiments ?? 0), 0),
     },
-    notes: [...notes.values()],
+    notes: combineNotes(parts.flatMap(({ notes }) => notes)),
   };
 }
