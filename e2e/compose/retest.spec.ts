@@ -29,6 +29,9 @@ test('the double payment is two clicks from the start page @docker @postgres', a
   await page.getByRole('button', { name: 'Find a double payment' }).click();
   await expect(page.getByRole('button', { name: 'Run the test' })).toBeEnabled();
   await expect(page.getByRole('table', { name: 'Writes' })).toContainText('POST web:8000/pay');
+  await page.reload();
+  await page.getByRole('link', { name: 'Resilience' }).click();
+  await expect(page.getByRole('table', { name: 'Writes' })).toContainText('POST web:8000/pay');
 
   await takeDown(page);
   expect(await panel.terminate()).toBe(0);

@@ -126,7 +126,7 @@ export const PANEL_ERRORS = {
   'project-unwell': {
     status: 409,
     what: 'The project is not healthy: {reason}.',
-    todo: 'Fix that first; orrery open shows the logs.',
+    todo: 'Fix that first. The log of the service may show the cause.',
   },
   'run-in-progress': {
     status: 409,

@@ -148,7 +148,10 @@ export function compareWrites(entries: WriteEntries | undefined, { writes = [], 
       if ((row && isExcluded(row)) || sandbox?.faults.includes(fault) === false || isNarrowed || hasMoved)
         result.excluded += 1;
       else if (cell === undefined || hasLostVerdict(cell))
-        notCompared.push({ ...check, said: cell?.said[0] ?? row?.reason ?? message('resilience.write.gone') });
+        notCompared.push({
+          ...check,
+          said: cell?.said[0] ?? row?.reason ?? message(`resilience.write.${row ? 'unfinished' : 'gone'}`),
+        });
       else if (gone)
         notCompared.push({ ...check, said: message('resilience.write.unconfirmed.places', { names: gone }) });
     }

@@ -105,6 +105,16 @@ test('a stopped run names what it has not reached', () => {
   expect(reportText(replay(notes.events), { width: 200 })).toContain('Not reached: cut, twice of POST /a');
 });
 
+test('a comparison does not say that a stopped run has missed a write that it saw', () => {
+  const baseline = readBaseline(new TextEncoder().encode(baselineText(reportOf())), 'b');
+  const notes = new Notes([{ request: REQUESTS[0] ?? '', appended: [] }], { faults: ['cut'] });
+  notes.record({ type: 'ended', atMs: 1, end: 'stopped', leftWorking: null });
+  const { notCompared } = compareWithBaseline(baseline, replay(notes.events));
+  expect(
+    [REQUESTS[0], REQUESTS[1]].map((request) => notCompared.find(({ edge }) => edge === request)?.said.text),
+  ).toEqual(['resilience.write.unfinished', 'resilience.write.gone']);
+});
+
 test('the headline counts the tested writes, unless only outages were selected', () => {
   expect(headlineOf(reportOf())).toContain('3 of 4 writes tested');
   const { events } = new Notes([{ request: 'POST /a', appended: [] }], { faults: [] });

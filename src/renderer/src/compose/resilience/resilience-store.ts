@@ -99,9 +99,13 @@ export function useProjectState(): ResilienceState | null {
   return useResilience(({ state }) => (state?.project === project ? state : null));
 }
 
-/** Until the user edits them, the requests and the ignored destinations are those of the project's last run. */
+const preparedKey = (project: string | undefined, name: string): string => `orrery.prepared.${name}.${project}`;
+
+/** Until the user edits them, the inputs are those that an example has prepared. Otherwise the requests are those of the project's last run. */
 export function inputText({ inputs, har, state }: Resilience, name: InputName): string {
-  if (inputs[name] !== undefined || !isOfOpenProject(state)) return inputs[name] ?? '';
+  const text =
+    inputs[name] ?? sessionStorage.getItem(preparedKey(clusterStore.getState().snapshot.project?.name, name));
+  if (text !== null || !isOfOpenProject(state)) return text ?? '';
   return name === 'requests' && har === null && chosenLearned().length === 0 ? (lastRequests(state) ?? '') : '';
 }
 
@@ -145,9 +149,11 @@ export const setInput = (name: InputName, text: string): void =>
     errors: { ...errors, [name]: undefined },
   }));
 
-/** Shows the steps with these inputs, and no others. */
-export const prepareTest = (inputs: ByInput): void =>
+/** Shows the steps with these inputs, and no others. They outlast a reload, so they must hold no secret. */
+export function prepareTest(project: string, inputs: ByInput): void {
+  for (const [name, text = ''] of Object.entries(inputs)) sessionStorage.setItem(preparedKey(project, name), text);
   store.setState({ ...UNTOUCHED, inputs, tab: 'test', isSetupOpen: true });
+}
 
 /** What each input adds to a run. A parser throws if its text is invalid. */
 const PARSERS: Record<InputName, (text: string) => Partial<ResilienceStart>> = {

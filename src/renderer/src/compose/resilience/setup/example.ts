@@ -8,7 +8,7 @@ import { chooseFaults } from './Choice.tsx';
 export type ExampleTest = {
   name: 'orders';
   faults: AnyFault[];
-  inputs: Parameters<typeof prepareTest>[0];
+  inputs: Parameters<typeof prepareTest>[1];
 };
 
 export const EXAMPLE_TESTS: readonly ExampleTest[] = [
@@ -26,6 +26,6 @@ export async function openExampleTest({ name, faults, inputs }: ExampleTest): Pr
   const project = (await callPanel('cluster.picture', undefined))?.project;
   if (!project) return;
   chooseFaults(project.name, faults);
-  prepareTest(inputs);
+  prepareTest(project.name, inputs);
   openPage('resilience');
 }

@@ -153,8 +153,11 @@ export const projectErrors = {
     ],
   },
   'project-unwell': {
-    fr: ['Le projet n’est pas sain : {reason}.', 'Corrigez cela d’abord ; orrery open montre les journaux.'],
-    es: ['El proyecto no está sano: {reason}.', 'Corríjalo primero; orrery open muestra los logs.'],
+    fr: [
+      'Le projet n’est pas sain : {reason}.',
+      'Corrigez cela d’abord. Le journal du service peut en montrer la cause.',
+    ],
+    es: ['El proyecto no está sano: {reason}.', 'Corríjalo primero. El log del servicio puede mostrar la causa.'],
   },
   'run-in-progress': {
     fr: ['Déjà en cours : {what}.', 'Attendez sa fin, ou arrêtez-le.'],
