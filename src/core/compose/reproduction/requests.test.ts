@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { noted } from '../workload/captured.testing.ts';
 import type { Noted } from '../workload/learned-requests.ts';
 import { Requests } from './requests.ts';
-import { stepsFor } from './steps.ts';
+import { stepsFor, withOtherRecords, type Steps } from './steps.ts';
 
 const JSON_TYPE: [string, string] = ['Content-Type', 'application/json'];
 const TOKEN = 'eyJhbGciOiJIUzI1NiJ9.c2Vzc2lvbg.a1b2c3d4e5f6';
@@ -57,6 +57,26 @@ test('a name that the smoke test has made up is new in each run, and ids come fr
   const env = { URL_WEB_80: 'http://web', run: 'r1', v1_id: '99' };
   expect(argumentsOf(setup[0] ?? '', env)).toContain('{"name":"r1demo"}');
   expect(argumentsOf(writes[0] ?? '', env)).toContain('http://web/repos/r1demo/labels/99/pin');
+});
+
+test('the second client of a race gets another record, and shares the rest', () => {
+  const all = [
+    post('/repos', { name: 'demo' }),
+    post('/repos/demo/issues', { title: 'Crash' }, { id: 12 }),
+    post('/repos/demo/issues/12/labels', {}),
+  ];
+  const [history, write] = [new Map(all.map((one) => [one, { appended: [one.label] }])), all[2] as Noted];
+  const [steps] = stepsFor(history, write, [write]);
+  const urls = withOtherRecords(history, steps as Steps, write).map((one) => {
+    const { setup, writes } = new Requests(history, one, [write, write]);
+    expect(setup.filter((line) => /^v\d_id=/.test(line))).toHaveLength(2);
+    const env = { URL_WEB_80: '', run: 'r1', v1_id: '1', v2_id: '2' };
+    return writes.map((command) => argumentsOf(command, env)[3]);
+  });
+  expect(urls).toEqual([
+    ['/repos/r1demo/issues/1/labels', '/repos/r1demo/issues/2/labels'],
+    ['/repos/r1demo/issues/1/labels', '/repos/r1bdemo/issues/2/labels'],
+  ]);
 });
 
 test('the text of a request stays text', () => {

@@ -14,7 +14,7 @@ import { valueAt, valuesIn } from '../workload/response-values.ts';
 import { fromByteString } from '../workload/shell-words.ts';
 import { cookieIssuers } from '../workload/write-steps.ts';
 import { quote, variable, variableName, word } from './shell.ts';
-import { addressesOwnRecord, asWord, scriptTemplateOf, type History, type Steps } from './steps.ts';
+import { addressesOwnRecord, asWord, namesOf, scriptTemplateOf, type History, type Steps } from './steps.ts';
 
 type Carried = Template['carried'][number];
 export type Secret = { name: string; what: string; value: string };
@@ -52,54 +52,73 @@ function filterOf({ source, path, encode }: Carried, isSearched: boolean): strin
   return `${filters[part as keyof typeof filters]}${encode(' ') === ' ' ? '' : ' | values | @uri'}`;
 }
 
+const markOf = (isSecond: boolean): string => `${variable('run')}${isSecond ? 'b' : ''}`;
+
 export class Requests {
   /** Their values are for the trial on the copy, and must not be stored. */
   readonly secrets: Secret[] = [];
   readonly #steps: Steps;
   readonly #history: History;
-  readonly #values: { name: string; source: Noted; filter: string }[] = [];
+  readonly #values: { name: string; source: Noted; isSecond: boolean; filter: string }[] = [];
   /** The body of the function that sends the earlier steps, and the command of each write. */
   readonly setup: string[];
   readonly writes: string[];
 
   constructor(history: History, steps: Steps, writes: readonly Noted[]) {
     [this.#history, this.#steps] = [history, steps];
-    const { setup } = steps;
-    const commands = setup.map((step, index) => this.#command(step, setup.slice(0, index)));
-    this.writes = writes.map((write) => this.#command(write, setup));
-    this.setup = setup.flatMap((step, index) => [
-      `${commands[index]} || abort "step ${index + 1} got status $status"`,
+    const { setup, again = [] } = steps;
+    const sent = [...setup, ...again].map((step, index) => {
+      const isSecond = index >= setup.length;
+      return { step, isSecond, command: this.#command(step, setup.slice(0, setup.indexOf(step)), isSecond) };
+    });
+    this.writes = writes.map((write, index) => this.#command(write, setup, index > 0));
+    this.setup = sent.flatMap(({ step, isSecond, command }, index) => [
+      `${command} || abort "step ${index + 1} got status $status"`,
       ...this.#values
-        .filter(({ source }) => source === step)
+        .filter((one) => one.source === step && one.isSecond === isSecond)
         .map(({ name, filter }) => `${name}=$(field ${quote(filter)}) || abort 'step ${index + 1} gave no ${name}'`),
     ]);
   }
 
-  #command(step: Noted, earlier: readonly Noted[]): string {
+  #command(step: Noted, earlier: readonly Noted[], isSecond: boolean): string {
+    const again = (isSecond && this.#steps.again) || [];
     const { captured, carried } = scriptTemplateOf(this.#history, step, earlier);
     const text = (bytes: string): string =>
-      word(fromByteString(carried.reduce((all, one) => all.replaceAll(one.placeholder, this.#value(one)), bytes)));
+      word(
+        fromByteString(
+          carried.reduce(
+            (all, one) => all.replaceAll(one.placeholder, this.#value(one, again.includes(one.source))),
+            bytes,
+          ),
+        ),
+      );
     const headers = Object.entries(repeatableHeaders(captured.headers))
       .filter(([name, value]) => !NEEDLESS_HEADER.test(name) && String(value) !== '*/*')
-      .map(([name, value]) => `${name}: ${this.#header(name, String(value))}`);
+      .map(([name, value]) => `${name}: ${this.#header(name, String(value), markOf(again.length > 0))}`);
     const cookies = [...parseCookies(headerOf(captured, 'cookie'))];
     const hasOwnCookies = cookies.length > 0 && cookieIssuers(step, earlier).length === 0;
     return [
       `send ${Math.floor(captured.status / 100)}xx -X ${quote(captured.method)}`,
-      text(variable(urlVariableOf(step)) + this.#marked(withoutAddressSecrets(captured.target, this.#hide))),
+      text(variable(urlVariableOf(step)) + this.#marked(withoutAddressSecrets(captured.target, this.#hide), again)),
       ...headers.map((line) => `-H ${text(line)}`),
       ...(hasOwnCookies ? [`-b ${word(this.#secret('the cookies', headerOf(captured, 'cookie')))}`] : []),
-      ...(captured.body ? [`--data-raw ${text(this.#marked(withoutBodySecrets(captured.body, this.#hide)))}`] : []),
+      ...(captured.body
+        ? [`--data-raw ${text(this.#marked(withoutBodySecrets(captured.body, this.#hide), again))}`]
+        : []),
     ].join(' ');
   }
 
-  #header(name: string, value: string): string {
+  #header(name: string, value: string, mark: string): string {
     if (isHarmlessHeader(name) || /^(?:\w+ )?\{carried-\d+\}$/.test(value)) return value;
-    return IDENTITY_HEADER.test(name) ? variable('run') + value : this.#secret(`the ${name} header`, value);
+    return IDENTITY_HEADER.test(name) ? mark + value : this.#secret(`the ${name} header`, value);
   }
 
-  #marked(text: string): string {
-    return this.#steps.names.reduce((all, name) => all.replaceAll(asWord(name), () => variable('run') + name), text);
+  #marked(text: string, again: readonly Noted[]): string {
+    const repeated = again.flatMap((step) => namesOf(this.#history, step));
+    return this.#steps.names.reduce(
+      (all, name) => all.replaceAll(asWord(name), () => markOf(repeated.includes(name)) + name),
+      text,
+    );
   }
 
   /** An id that the application shows is no credential, unless its field is named like one. */
@@ -119,12 +138,14 @@ export class Requests {
     return variable(name);
   }
 
-  #value(carried: Carried): string {
+  #value(carried: Carried, isSecond: boolean): string {
     const { source, path, isReadId = false } = carried;
     const filter = filterOf(carried, isReadId && !addressesOwnRecord(source, this.#steps.setup));
-    const known = this.#values.find((one) => one.source === source && one.filter === filter);
+    const known = this.#values.find(
+      (one) => one.source === source && one.isSecond === isSecond && one.filter === filter,
+    );
     const name = known?.name ?? variableName(`v${this.#values.length + 1}`, path.at(-1) ?? '').toLowerCase();
-    if (known === undefined) this.#values.push({ name, source, filter });
+    if (known === undefined) this.#values.push({ name, source, isSecond, filter });
     return variable(name);
   }
 }

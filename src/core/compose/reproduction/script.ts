@@ -72,8 +72,8 @@ psql_in_project() { ${psql} "$@"; }`;
 }
 
 /** The runs without a fault, and then the one with it. */
-function trialOf({ sent, action, trigger }: Subject): string {
-  const names = sent.map((write) => `request_${sent.indexOf(write) + 1}`);
+function trialOf({ action, trigger }: Subject, { writes }: Requests): string {
+  const names = writes.map((command) => `request_${writes.indexOf(command) + 1}`);
   const [first = '', second = first] = names;
   const isRace = action.type === 'hold';
   const inTurn = (order: readonly string[]): string =>
@@ -107,9 +107,9 @@ outcome seen
 const withSql = (name: string, text: string): string => `${name}() {\n  sql ${doubleQuote(text)}\n}`;
 
 export function scriptOf(subject: Subject, requests: Requests, setting: Setting): string {
-  const { sent, trigger, action, measures } = subject;
-  const writes = sent.flatMap((write, index) =>
-    sent.indexOf(write) === index ? `request_${index + 1}() {\n  ${requests.writes[index]}\n}` : [],
+  const { trigger, action, measures } = subject;
+  const writes = requests.writes.flatMap((command, index) =>
+    requests.writes.indexOf(command) === index ? `request_${index + 1}() {\n  ${command}\n}` : [],
   );
   return `${headerOf(subject, requests, setting)}
 
@@ -129,7 +129,7 @@ fi
 tab=$(printf '\\t') work=$(mktemp -d) polls=0
 trap ${quote(`sql "${REMOVAL}"; rm -r "$work"`)} EXIT
 trap 'exit ${SCRIPT_EXIT.unclear}' HUP INT TERM
-${trialOf(subject)}
+${trialOf(subject, requests)}
 
 echo 'Without a fault:'; sort -u "$work/allowed" | sed 's/^/  /'
 echo 'Seen:'; sed 's/^/  /' "$work/seen"

@@ -8,11 +8,12 @@ import { MARKER } from './shell.ts';
 
 /** All requests of the smoke test, oldest first, each with the tables that it appended to or changed. */
 export type History = ReadonlyMap<Noted, { appended: string[]; changed?: string[] }>;
-/** `names` must differ in each run of the steps. */
-export type Steps = { setup: Noted[]; names: string[] };
+/** `names` must differ in each run of the steps. The second request of a race gets records of its own from the steps `again`. */
+export type Steps = { setup: Noted[]; names: string[]; again?: Noted[] };
 
 /** A longer script is no use in a bug report. */
 const STEPS_MAX = 40;
+const SUPPLIERS_MAX = 3;
 const BODY_BYTES_MAX = 16_384;
 /** The fields that a unique constraint may cover. */
 const NAME = /name|title|slug|handle|mail|login|sku|code|key|ref/i;
@@ -31,7 +32,7 @@ const sends = ({ captured }: Noted, text: string): boolean => asWord(text).test(
 const knownNames = new WeakMap<Noted, string[]>();
 
 /** The names that the smoke test has made up for the records of this step. */
-const namesOf = (history: History, step: Noted): string[] =>
+export const namesOf = (history: History, step: Noted): string[] =>
   knownNames.get(step) ?? knownNames.set(step, findNames(history, step)).get(step) ?? [];
 
 function findNames(history: History, step: Noted): string[] {
@@ -69,6 +70,28 @@ export function scriptTemplateOf(history: History, step: Noted, earlier: readonl
   return templateOf(step, earlier, () => true, isOwn);
 }
 
+/** The earlier steps whose ids, tokens or names it sends. */
+const suppliersOf = (history: History, step: Noted, earlier: readonly Noted[]): Noted[] => [
+  ...scriptTemplateOf(history, step, earlier).carried.map(({ source }) => source),
+  ...earlier.slice(-STEPS_MAX).filter((one) => namesOf(history, one).some((name) => sends(step, name))),
+];
+
+/** For each record of the write, the latest first: the steps that give a second client another one, and all that builds on it. */
+export function withOtherRecords(history: History, steps: Steps, write: Noted): Steps[] {
+  const { setup } = steps;
+  const own = suppliersOf(history, write, setup);
+  const records = setup.filter((step) => own.includes(step) && history.get(step)?.appended.length && !isLogin(step));
+  return records
+    .toReversed()
+    .slice(0, SUPPLIERS_MAX)
+    .map((record) => {
+      const again = [record];
+      for (const [index, step] of setup.entries())
+        if (suppliersOf(history, step, setup.slice(0, index)).some((one) => again.includes(one))) again.push(step);
+      return { ...steps, again };
+    });
+}
+
 /**
  * The steps to try, the fewest first: those that supply the writes' values, then also those that change the same tables, and then all
  * writes. Each comes before `start`, from whose state the experiment began.
@@ -76,7 +99,6 @@ export function scriptTemplateOf(history: History, step: Noted, earlier: readonl
 export function* stepsFor(history: History, start: Noted, writes: readonly Noted[]): Generator<Steps> {
   const all = [...history.keys()];
   const before = all.slice(0, all.indexOf(start)).filter((one) => one.captured.status < 400 && isPlainText(one));
-  const namesIn = (step: Noted): string[] => namesOf(history, step);
   const needed = new Set<Noted>();
   const add = (step: Noted): void => {
     if (needed.has(step) || needed.size > STEPS_MAX) return;
@@ -84,9 +106,8 @@ export function* stepsFor(history: History, start: Noted, writes: readonly Noted
     const earlier = before.includes(step) ? before.slice(0, before.indexOf(step)) : before;
     const hasCookies = headerOf(step.captured, 'cookie') !== '';
     [
-      ...scriptTemplateOf(history, step, earlier).carried.map(({ source }) => source),
+      ...suppliersOf(history, step, earlier),
       ...cookieIssuers(step, earlier),
-      ...earlier.slice(-STEPS_MAX).filter((one) => namesIn(one).some((name) => sends(step, name))),
       ...earlier.filter((one) => hasCookies && isLogin(one)),
     ].forEach(add);
   };
@@ -98,7 +119,10 @@ export function* stepsFor(history: History, start: Noted, writes: readonly Noted
     seeds.forEach(add);
     if (needed.size > STEPS_MAX) return;
     if (needed.size === size) continue;
-    const [setup, names] = [before.filter((one) => needed.has(one)), [...needed].flatMap(namesIn)];
+    const [setup, names] = [
+      before.filter((one) => needed.has(one)),
+      [...needed].flatMap((one) => namesOf(history, one)),
+    ];
     if (names.length > 0) yield { setup, names };
     yield { setup, names: [] };
   }

@@ -13,6 +13,8 @@ export type Subject = {
   /** Learned writes: the one from whose state it starts, and those that are sent. */
   start: number;
   sent: number[];
+  /** Set if two clients have sent the same write with different records. */
+  isApart: boolean;
   action: Action;
   store: string;
   trigger: Trigger;
@@ -64,10 +66,13 @@ export function subjectsOf(
       const measures = measuresOf(experiments, one, weakness, store);
       if (!trigger || (measures.length === 0 && weakness.places.length > 0)) return [];
       const [start = 0, ...learned] = [write, ...sent].map((some) => experiments.parentOf(some));
-      return { start, sent: learned, action, store, trigger, measures, said: weakness.said };
+      const isApart = action.type === 'hold' && sent[0] !== sent[1] && learned[0] === learned[1];
+      return { start, sent: learned, isApart, action, store, trigger, measures, said: weakness.said };
     }),
   );
-  const distinct = Map.groupBy(subjects, ({ start, sent, trigger }) => JSON.stringify([start, sent, trigger]));
+  const distinct = Map.groupBy(subjects, ({ start, sent, isApart, trigger }) =>
+    JSON.stringify([start, sent, isApart, trigger]),
+  );
   if (distinct.size > 0) return [...distinct.values()].flatMap((same) => same.slice(0, 1));
   const [first] = weaknesses;
   const isRelayed = weaknesses.every(({ when }) => /\.(?:cut-after|refuse|hang)$/.test(when.text));

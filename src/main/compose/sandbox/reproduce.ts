@@ -4,7 +4,7 @@ import type { Reproduction } from '#contract/sandbox-schema.ts';
 import { Requests, urlVariableOf } from '#core/compose/reproduction/requests.ts';
 import { SCRIPT_EXIT, scriptOf } from '#core/compose/reproduction/script.ts';
 import { quote } from '#core/compose/reproduction/shell.ts';
-import { isPlainText, stepsFor } from '#core/compose/reproduction/steps.ts';
+import { isPlainText, stepsFor, withOtherRecords, type Steps } from '#core/compose/reproduction/steps.ts';
 import { subjectsOf, type Subject } from '#core/compose/reproduction/subjects.ts';
 import type { Experiments } from '#core/compose/resilience/experiments/judge/experiments.ts';
 import type { WriteRow } from '#core/compose/resilience/experiments/model/write-row.ts';
@@ -78,9 +78,12 @@ function* draftsOf(
   const start = writes[subject.start]?.template;
   const sent = subject.sent.flatMap((write) => writes[write]?.template?.noted ?? []);
   if (!start || sent.length < subject.sent.length || !sent.every(isPlainText)) return;
-  for (const steps of stepsFor(start.history, start.noted, sent)) {
+  const { history, noted } = start;
+  const apart = (steps: Steps): Steps[] =>
+    subject.isApart && sent[0] ? withOtherRecords(history, steps, sent[0]) : [];
+  for (const steps of [...stepsFor(history, noted, sent)].flatMap((one) => [...apart(one), one])) {
     const all = [...steps.setup, ...sent];
-    const requests = new Requests(start.history, steps, sent);
+    const requests = new Requests(history, steps, sent);
     const setting = { ...said, urls: urlsOf(all, site.nodes, 'original'), settleMs: settleMsOf(experiments) };
     const secrets = requests.secrets.map(({ name, value }) => [name, value] as const);
     const PGPASSWORD = site.stores.accessOf(subject.store)?.password;
