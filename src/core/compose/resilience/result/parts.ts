@@ -2,6 +2,7 @@
 import { isElsewhere } from '../experiments/model/shards.ts';
 import { message, type ResilienceMessage } from '../message.ts';
 import type { ResilienceReport } from './report.ts';
+import { unreachedIn } from './sandbox-report.ts';
 
 /** A note of the experiments that only lists requests, and perhaps counts them. */
 const isList = ({ text, values = {} }: ResilienceMessage): boolean =>
@@ -27,16 +28,18 @@ export function combineParts(first: ResilienceReport, others: readonly Resilienc
   );
   const ends = parts.map((part) => part.end);
   const end = ([undefined, 'aborted', 'stopped', 'complete'] as const).find((one) => ends.includes(one));
+  const writes = [...rows.values()].flatMap((same) => same.find((row) => !isElsewhere(row)) ?? same.slice(0, 1));
+  const notes = parts.flatMap((part) => part.notes).filter(({ text }) => text !== 'resilience.write.unreached');
   const { end: _, ...rest } = first;
   return {
     ...rest,
     ...(end && { end }),
     tookMs: Math.max(...parts.map(({ startedAtMs, tookMs }) => startedAtMs + tookMs)) - first.startedAtMs,
-    writes: [...rows.values()].flatMap((same) => same.find((row) => !isElsewhere(row)) ?? same.slice(0, 1)),
+    writes,
     sandbox: {
       ...first.sandbox,
       experiments: parts.reduce((sum, { sandbox }) => sum + (sandbox?.experiments ?? 0), 0),
     },
-    notes: combineNotes(parts.flatMap(({ notes }) => notes)),
+    notes: [...combineNotes(notes), ...(end === 'stopped' ? unreachedIn(writes, first.sandbox.faults) : [])],
   };
 }

@@ -12,7 +12,7 @@ import { isDataUntested, REPORT_VERSION, type ResilienceReport } from './report.
 const isBlocked = ({ text }: ResilienceMessage): boolean => text === 'resilience.copy.blocked';
 
 /** An outage meets only some writes, so it is named only if it has met none. */
-function unreachedIn(rows: readonly WriteRow[], faults: readonly WriteFault[]): ResilienceMessage[] {
+export function unreachedIn(rows: readonly WriteRow[], faults: readonly WriteFault[]): ResilienceMessage[] {
   const chosen = rows.filter(({ reason }) => reason === undefined);
   const lists = faults.flatMap((fault) => {
     const left = chosen.filter(({ cells }) => cells.every((cell) => cell.fault !== fault));
