@@ -54,6 +54,7 @@ const LONGEST: Record<string, string[]> = {
     'club',
     'office',
     'late-job',
+    'copies',
   ],
 };
 

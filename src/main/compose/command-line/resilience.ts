@@ -254,6 +254,24 @@ function settingsOf(ports: CommandPorts, options: ResilienceArguments) {
   } satisfies ResilienceStart;
 }
 
+/** `isOwn`: this command has opened the project. */
+async function startOf(
+  client: Client,
+  settings: ResilienceStart,
+  options: ResilienceArguments,
+  { isOwn, commandFailure }: { isOwn: boolean; commandFailure: string | undefined },
+): Promise<ResilienceStart> {
+  const isTemporary =
+    !options.inPlace || (isOwn && (await client.call('cluster.picture', undefined)).project?.before !== 'running');
+  return {
+    ...(learns(options) && { usesLearned: true }),
+    ...settings,
+    sandbox: settings.sandbox && { ...settings.sandbox, commandFailure },
+    isTemporary,
+    update: options.update === true && !isTemporary && !learns(options),
+  };
+}
+
 const NO_REQUEST_REACHES = 'None of the requests made one service call another, so there is nothing to test.';
 
 async function resilience(
@@ -262,7 +280,7 @@ async function resilience(
   options: ResilienceArguments & { preferred: string[] },
   print: PrintReport,
 ): Promise<ExitCode> {
-  const { save, update = false } = options;
+  const { save } = options;
   checkOutput(save);
   createScriptFolder(options.reproduce);
   const limitMs = parseTime(options.time);
@@ -277,15 +295,7 @@ async function resilience(
     signal: AbortSignal,
     isOwn: boolean,
   ): Promise<ExitCode> => {
-    const isTemporary =
-      !options.inPlace || (isOwn && (await client.call('cluster.picture', undefined)).project?.before !== 'running');
-    const start: ResilienceStart = {
-      ...(learns(options) && { usesLearned: true }),
-      ...settings,
-      sandbox: settings.sandbox && { ...settings.sandbox, commandFailure },
-      isTemporary,
-      update: update && !isTemporary && !learns(options),
-    };
+    const start = await startOf(client, settings, options, { isOwn, commandFailure });
     const { run, failure } = await follow({ heartbeat, limitMs }, client, signal, await startOthers(start, others));
     if (save !== undefined && run?.recording) withFile(save, () => copyFileSync(run.recording ?? '', save));
     if (failure === null) {

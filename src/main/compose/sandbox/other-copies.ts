@@ -4,7 +4,6 @@ import type { Client } from '#contract/contract.ts';
 import type { ResilienceState } from '#contract/resilience-schema.ts';
 import { isElsewhere } from '#core/compose/resilience/experiments/model/shards.ts';
 import { message } from '#core/compose/resilience/message.ts';
-import type { EventOf } from '#core/compose/resilience/recording/events.ts';
 import { combineParts } from '#core/compose/resilience/result/parts.ts';
 import type { ResilienceReport } from '#core/compose/resilience/result/report.ts';
 import type { ResilienceProgress } from '#core/compose/resilience/runner/progress.ts';
@@ -53,20 +52,24 @@ function combineProgress(
   };
 }
 
-/** Adds the copy's events to the recording. What it had found before a failure stands. */
-function partOf(state: ResilienceState | null, { onEvents }: SandboxOptions): ResilienceReport | null {
-  const { report = null, recording = null } = state?.run ?? {};
-  if (!report?.sandbox) return null;
-  const note = state?.failure && message('resilience.write.copy-failed', { reason: state.failure.error });
-  const atMs = Date.now();
-  const ending: (EventOf<'note'> | EventOf<'ended'>)[] = note
-    ? [
-        { type: 'note', atMs, note },
-        { type: 'ended', atMs, end: 'stopped', leftWorking: null },
-      ]
-    : [];
-  if (recording !== null) onEvents?.([...readRecording(readFileSync(recording), recording), ...ending]);
-  return note ? { ...report, end: 'stopped', notes: [...report.notes, note] } : report;
+/** Adds the others' results to the report and the recording. What a copy had found before it failed stands. */
+function withParts(
+  own: ResilienceReport,
+  states: readonly (ResilienceState | null)[],
+  { onEvents }: SandboxOptions,
+): ResilienceReport {
+  const notes = states.flatMap((state) =>
+    state?.failure ? message('resilience.write.copy-failed', { reason: state.failure.error }) : [],
+  );
+  onEvents?.(notes.map((note) => ({ type: 'note', atMs: Date.now(), note })));
+  const parts = states.flatMap((state) => {
+    const { report, recording } = state?.run ?? {};
+    if (!report?.sandbox) return [];
+    if (recording) onEvents?.(readRecording(readFileSync(recording), recording));
+    return { ...report, end: report.end ?? 'stopped' };
+  });
+  const isCutShort = parts.length < states.length && own.end === 'complete';
+  return combineParts({ ...own, ...(isCutShort && { end: 'stopped' }), notes: [...own.notes, ...notes] }, parts);
 }
 
 /** The runs of the others must have been started. They are stopped if `runOwn` fails. */
@@ -100,12 +103,7 @@ export async function withOtherCopies(
     const own = await runOwn({ ...options, onProgress: (progress) => publish(0, progress) });
     hasEnded = true;
     latest[0] &&= { ...latest[0], leftMs: 0, report: own };
-    const parts = (await others).map((state) => partOf(state, options));
-    const report = combineParts(
-      own,
-      parts.flatMap((part) => part ?? []),
-    );
-    return parts.includes(null) && report.end === 'complete' ? { ...report, end: 'stopped' } : report;
+    return withParts(own, await others, options);
   } finally {
     failed.abort();
     await others;
