@@ -14,5 +14,6 @@ test.each([
 
 test('cores and memory each limit the copies', () => {
   const fitting = (cpus: number, freeGib: number) => fittingCopies({ cpus, freeBytes: freeGib * GIB, copyBytes: GIB });
-  expect([fitting(2, 64), fitting(16, 5), fitting(16, 2), fitting(16, -1)]).toEqual([2, 3, 1, 1]);
+  expect([1, 2, 4, 7].map((cpus) => fitting(cpus, 64))).toEqual([1, 1, 2, 3]);
+  expect([5, 2, -1].map((freeGib) => fitting(16, freeGib))).toEqual([3, 1, 1]);
 });

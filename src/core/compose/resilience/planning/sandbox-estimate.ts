@@ -7,6 +7,8 @@ export const CHECK_MS = 4_000;
 const SHARED_MS_MIN = 120_000;
 /** Their gates share one thread. */
 const USEFUL_COPIES_MAX = 4;
+/** With one core each, two copies slow each other so much that they save nothing. */
+const CORES_PER_COPY = 2;
 /** The taps and the clients of one copy. */
 const HELPER_BYTES = 400 * 1_048_576;
 
@@ -23,6 +25,8 @@ export function worthwhileCopies(checks: number, setupMs: number): number {
   return count;
 }
 
-/** Including the one that runs, which uses `copyBytes`. A copy keeps about one core busy, and may grow to twice its size. */
-export const fittingCopies = (machine: { cpus: number; freeBytes: number; copyBytes: number }): number =>
-  Math.min(machine.cpus, 1 + Math.max(0, Math.floor(machine.freeBytes / (2 * machine.copyBytes + HELPER_BYTES))));
+/** Including the one that runs, which uses `copyBytes`. A copy may grow to twice its size. */
+export function fittingCopies(machine: { cpus: number; freeBytes: number; copyBytes: number }): number {
+  const further = Math.floor(machine.freeBytes / (2 * machine.copyBytes + HELPER_BYTES));
+  return Math.max(1, Math.min(Math.floor(machine.cpus / CORES_PER_COPY), 1 + further));
+}
