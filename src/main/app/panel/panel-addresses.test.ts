@@ -18,7 +18,8 @@ function moveTo(address: string): void {
   syncBuiltinESMExports();
 }
 
-const told = () => bench.fake.hostAddresses;
+/** Without repeats, because every reconnect of the master's stream sends them again. */
+const told = () => [...new Set(bench.fake.hostAddresses)];
 
 test("sends this machine's addresses to the master, and again when they change", async () => {
   moveTo('198.51.100.7');
@@ -28,5 +29,5 @@ test("sends this machine's addresses to the master, and again when they change",
   // Forces the engine to be listed again, as happens every few seconds.
   bench.fake.engine.lose();
   bench.fake.engine.restore();
-  await expect.poll(told).toContain('{"addresses":["203.0.113.9"]}');
+  await expect.poll(told).toEqual(['{"addresses":["198.51.100.7"]}', '{"addresses":["203.0.113.9"]}']);
 });

@@ -1,7 +1,7 @@
 import { createServer, type Server, type ServerResponse } from 'node:http';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { STREAM_VERSION } from '#containers/cluster/protocol/version.ts';
-import { MonitorClient } from './monitor-client.ts';
+import { IDLE_TIMEOUT_MS, MonitorClient } from './monitor-client.ts';
 
 let server: Server;
 let port: number;
@@ -77,6 +77,18 @@ describe('monitor client', () => {
     (await stream).write(hello({ incarnation: 2 }));
     await hears('hello 2');
     expect(heard).toEqual(['hello 1', 'lost', 'hello 2']);
+  });
+
+  test('a stall of its own process is not silence, but a monitor that sends nothing is lost', async () => {
+    const stream = nextStream();
+    client.open();
+    const response = await stream;
+    response.write(hello());
+    await hears('hello 1');
+    await new Promise((resolve) => response.write(event('worker-1'), resolve));
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, IDLE_TIMEOUT_MS + 100);
+    await hears('lost');
+    expect(heard).toEqual(['hello 1', 'event worker-1', 'lost']);
   });
 
   test.each([

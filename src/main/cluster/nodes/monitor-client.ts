@@ -18,7 +18,7 @@ const RETRY_MAX_MS = 100;
  * Idle timeout of the stream. The monitor sends metrics several times a second, so a silent stream is broken even if
  * its socket is open.
  */
-const IDLE_TIMEOUT_MS = Math.max(3_000, 8 * SAMPLE_INTERVAL_MS);
+export const IDLE_TIMEOUT_MS = Math.max(3_000, 8 * SAMPLE_INTERVAL_MS);
 const CONTROL_TIMEOUT_MS = 5_000;
 
 export type MonitorListener = {
@@ -90,10 +90,19 @@ export class MonitorClient {
     const headers = { Authorization: `Bearer ${secret}`, Accept: 'application/x-ndjson' };
     const streamRequest = request(`${base}/stream`, { headers, agent: false });
     this.#request = streamRequest;
-    this.#idleTimer = setTimeout(() => this.#end(streamRequest, `silent for ${IDLE_TIMEOUT_MS} ms`), IDLE_TIMEOUT_MS);
+    this.#idleTimer = setTimeout(() => this.#endIfSilent(streamRequest), IDLE_TIMEOUT_MS);
     streamRequest.on('response', (response) => this.#read(streamRequest, response));
     streamRequest.on('error', (error) => this.#end(streamRequest, error.message));
     streamRequest.end();
+  }
+
+  /** Timers run before sockets are read, so lines may be waiting if it was this process that stalled. */
+  #endIfSilent(streamRequest: ClientRequest): void {
+    const bytesRead = streamRequest.socket?.bytesRead;
+    setImmediate(() => {
+      if (streamRequest.socket?.bytesRead === bytesRead) this.#end(streamRequest, `silent for ${IDLE_TIMEOUT_MS} ms`);
+      else this.#idleTimer?.refresh();
+    });
   }
 
   #read(streamRequest: ClientRequest, response: IncomingMessage): void {

@@ -66,8 +66,8 @@ export class ClusterSession {
   autoscaler: AutoscalerSnapshot | null = null;
   readonly #options: SessionOptions;
   #didLastSaveFail = false;
-  /** This machine's addresses, as last sent to the master. */
-  #sentAddresses: string[] = [];
+  /** This machine's addresses, as last sent to the master; null if it may lack them. */
+  #sentAddresses: string[] | null = null;
   readonly #loop: ReturnType<typeof createControlLoop>;
   readonly #executor: ActionExecutor;
   readonly #watch: ReturnType<typeof watchEngine>;
@@ -284,7 +284,7 @@ export class ClusterSession {
         observer.hostsSilent(silentHosts, mark, (host) => this.engine.hosts?.get(host).trouble ?? 'it is not ready');
         observer.engineList(nodes, mark, afterLoss);
         this.#followMonitors();
-        if (!isDeepStrictEqual(ownAddresses(networkInterfaces()), this.#sentAddresses)) this.#sendAddresses();
+        this.#sendAddresses();
         this.wake();
       },
       onLost,
@@ -316,7 +316,8 @@ export class ClusterSession {
           // repeated when the monitor reconnects.
           if (origins.length > 0)
             postJson(this.control(monitor), '/control/origins', { origins }).catch(() => undefined);
-          if (monitor === 'master') this.#sendAddresses();
+          if (monitor === 'master') this.#sentAddresses = null;
+          this.#sendAddresses();
           this.wake();
         },
         onLine: (rawLine) => {
@@ -340,12 +341,15 @@ export class ClusterSession {
 
   /**
    * Sends this machine's IP addresses to the master; they change when a laptop switches networks. If the call fails,
-   * it is repeated when the master reconnects.
+   * it is repeated after the next listing.
    */
   #sendAddresses(): void {
     const addresses = ownAddresses(networkInterfaces());
+    if (!this.#monitors.master.connected || isDeepStrictEqual(addresses, this.#sentAddresses)) return;
     this.#sentAddresses = addresses;
-    postJson(this.control('master'), '/control/host-addresses', { addresses }).catch(() => undefined);
+    postJson(this.control('master'), '/control/host-addresses', { addresses }).catch(
+      () => (this.#sentAddresses = null),
+    );
   }
 
   #handleSample(monitor: Monitor, sample: MonitorSample): void {
