@@ -55,7 +55,7 @@ export function reportHtml(report: ResilienceReport, command: string, comparison
     STYLE,
     `<h1>${escapeText(title)}</h1>`,
     `<p class="none">${TIME.format(startedAtMs)} UTC</p>`,
-    `<p class="verdict ${tone}">${escapeText(`${report.end === 'stopped' ? 'Stopped early. ' : ''}${headlineOf(report)}`)}</p>`,
+    `<p class="verdict ${tone}">${escapeText(headlineOf(report))}</p>`,
     ...[...new Set([...retestLines(report), ...comparison])].map(paragraph),
     ...findings.map((group, index) => findingHtml(report, group, index + 1, command)),
     head === undefined

@@ -356,6 +356,22 @@ test('the copies of a run give the report of one, and the writes of a missing co
   expect(Math.min(first, second)).toBeGreaterThan(1);
 });
 
+test.each([
+  ['complete', /No weak spots/],
+  ['stopped', /Stopped early\. No weak spots/],
+  ['aborted', /Aborted\. No weak spots/],
+] as const)('every format begins with how a %s run has ended', (end, headline) => {
+  const report = { ...reportOf(), end };
+  const gate = { report, outcome: 'done' as const, comparison: null, remarks: [] };
+  const texts = [
+    reportText(report, { width: 110 }),
+    reportMarkdown(gate, ''),
+    reportJunit(gate),
+    reportHtml(report, ''),
+  ];
+  for (const text of texts) expect(text).toMatch(new RegExp(`(?:^|>)${headline.source}`, 'm'));
+});
+
 test('a smoke test that has failed is inconclusive without a baseline', () => {
   const report = reportOf({ only: 0 });
   const notes = [message('resilience.write.command-failed', { failure: 'ended with exit code 1' })];

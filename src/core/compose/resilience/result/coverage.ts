@@ -98,7 +98,14 @@ export const headlineOf = (
   report: ResilienceReport,
   translate: TranslateMessage = englishText,
   open?: number,
-): string => joinMessages(headlineParts(report, open), translate);
+): string => headlineText(report.end, headlineParts(report, open), translate);
+
+export const headlineText = (
+  end: ResilienceReport['end'],
+  parts: readonly ResilienceMessage[],
+  translate: TranslateMessage,
+): string =>
+  translate(message('resilience.headline.end', { end: end ?? 'complete', text: joinMessages(parts, translate) }));
 
 /** The counts of a migrated recording have no verdict, so its headline must not stand for them. `open` counts the findings of earlier runs. */
 export function headlineParts(report: ResilienceReport, open = untestedFindingsOf(report).length): ResilienceMessage[] {

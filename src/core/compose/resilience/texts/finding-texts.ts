@@ -78,6 +78,11 @@ export const findingTexts: Record<ResilienceMessage['text'], Text> = {
     'Codes d’erreur de {names} : {codes}',
     'Códigos de error de {names}: {codes}',
   ],
+  'resilience.headline.end': [
+    '{end, select, stopped {Stopped early. } aborted {Aborted. } other {}}{text}',
+    '{end, select, stopped {Arrêté avant la fin. } aborted {Interrompu. } other {}}{text}',
+    '{end, select, stopped {Detenida antes del final. } aborted {Abortada. } other {}}{text}',
+  ],
   'resilience.headline.found': [
     '{count, plural, =0 {No weak spots} one {# weak spot} other {# weak spots}}{review, plural, =0 {} other {, # to review}}',
     '{count, plural, =0 {Aucun point faible} one {# point faible} other {# points faibles}}{review, plural, =0 {} other {, # à examiner}}',

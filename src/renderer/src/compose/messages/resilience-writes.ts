@@ -176,11 +176,6 @@ export const resilienceWrites = {
     'Cada prueba aparece aquí, donde puede compararla y exportarla.',
   ],
   'resilience.runs.name': ['the run of {time}', 'l’essai du {time}', 'la prueba del {time}'],
-  'resilience.runs.headline': [
-    '{end, select, stopped {Stopped early. } aborted {Aborted. } other {}}{text}',
-    '{end, select, stopped {Arrêté avant la fin. } aborted {Interrompu. } other {}}{text}',
-    '{end, select, stopped {Detenida antes del final. } aborted {Abortada. } other {}}{text}',
-  ],
   'resilience.runs.started': ['Started', 'Début', 'Inicio'],
   'resilience.runs.project': ['Project', 'Projet', 'Proyecto'],
   'resilience.runs.took': ['Duration', 'Durée', 'Duración'],

@@ -33,7 +33,7 @@ export function Findings({ state, isLive, children }: Props) {
     <>
       {(latest !== null || weak.length > 0) && (
         <Section
-          title={latest === null ? t('resilience.found') : titleOf(latest, earlier)}
+          title={latest === null ? t('resilience.found') : headlineOf(latest, translate, earlier.length || undefined)}
           aside={latest && <ExportMenu report={latest} />}
         >
           <div role="status">
@@ -74,13 +74,6 @@ export function Findings({ state, isLive, children }: Props) {
       )}
     </>
   );
-}
-
-function titleOf(latest: ResilienceReport, earlier: readonly Finding[]): string {
-  return t('resilience.runs.headline', {
-    end: latest.end ?? 'complete',
-    text: headlineOf(latest, translate, earlier.length || undefined),
-  });
 }
 
 function Notes({ latest, report }: Record<'latest' | 'report', ResilienceReport>) {

@@ -5,7 +5,7 @@ import { useEffect, useState } from 'react';
 import type { SavedRun } from '#contract/resilience-schema.ts';
 import { baselineText, checkBaselineSize, readBaseline } from '#core/compose/resilience/baseline/baseline.ts';
 import type { ResilienceReport } from '#core/compose/resilience/result/report.ts';
-import { joinMessages } from '#core/compose/resilience/texts/texts.ts';
+import { headlineText } from '#core/compose/resilience/result/coverage.ts';
 import { formatElapsed } from '#core/shared/format.ts';
 import { callPanel, withErrorNotice } from '../../../shared/actions.ts';
 import { fireAndForget } from '../../../shared/event-handlers.ts';
@@ -110,7 +110,7 @@ function RunList({ runs, checked, onSelect }: ListProps) {
         {
           title: t('resilience.outcome'),
           wide: true,
-          cell: ({ end, headline }) => t('resilience.runs.headline', { end, text: joinMessages(headline, translate) }),
+          cell: ({ end, headline }) => headlineText(end, headline, translate),
         },
         { title: t('resilience.runs.took'), num: true, cell: ({ tookMs }) => formatElapsed(tookMs) },
       ]}
