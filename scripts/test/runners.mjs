@@ -13,6 +13,9 @@ const MATCHES_NOTHING = '(?!)';
 
 const mayBeIn = (tier, project, file) => mayHaveTestsOf(tier, project, readFileSync(path.resolve(root, file), 'utf8'));
 
+/** The end of a long log may be all that CI keeps. */
+const withCause = (name, error = '') => [name, error.split('\n', 1)[0].slice(0, 200)].filter(Boolean).join(': ');
+
 /** The files that Vitest has to load for a tier; none means all. */
 function filesOf(tier, project) {
   const pattern = project === 'unit' ? '*.test.{ts,tsx}' : `*.${project}.test.ts`;
@@ -61,7 +64,7 @@ export async function runVitest(stage) {
     failures: [
       ...brokenFiles,
       ...overlooked,
-      ...tests.filter(({ status }) => status === 'failed').map((test) => test.name),
+      ...tests.filter(({ status }) => status === 'failed').map((test) => withCause(test.name, test.failureMessages[0])),
     ],
     skipped: tests.filter(({ status }) => status !== 'passed' && status !== 'failed').map(skipOf(stage)),
   };
