@@ -4,7 +4,6 @@ import { IconCircleCheck } from 'virtual:icons';
 import type { ResilienceState } from '#contract/resilience-schema.ts';
 import { edgeText } from '#core/compose/resilience/edge.ts';
 import { headlineOf, unseenLines, untestedLines } from '#core/compose/resilience/result/coverage.ts';
-import type { Finding } from '#core/compose/resilience/result/finding.ts';
 import type { ResilienceReport } from '#core/compose/resilience/result/report.ts';
 import { t } from '../../messages/i18n.ts';
 import { Section } from '../../../shared/ui/layout.tsx';
