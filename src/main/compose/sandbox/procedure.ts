@@ -42,7 +42,7 @@ import { ReplicaCheck } from './noise/replica-check.ts';
 import { Tester, type Context } from './lab/tester.ts';
 import type { Gap } from './cases/two-clients.ts';
 import { onSameRecord } from './cases/variants.ts';
-import { whyNotOwn } from '#core/compose/resilience/experiments/model/shards.ts';
+import { isOwnCheck, whyNotOwn } from '#core/compose/resilience/experiments/model/shards.ts';
 
 const COUNTER_REPEATS = 6;
 
@@ -194,7 +194,8 @@ export class Procedure {
 
   async #check(write: number, fault: WriteFault, work: () => Promise<void>): Promise<void> {
     const { experiments, record } = this.#context;
-    if (!experiments.setting.faults.includes(fault) || !this.#isOwn(write)) return;
+    const { setting } = experiments;
+    if (!setting.faults.includes(fault) || !isOwnCheck(setting.writes[write]?.request ?? '', fault, setting)) return;
     this.#onCheck(write, fault);
     await work();
     record({ type: 'write-tested', atMs: Date.now(), write, fault });

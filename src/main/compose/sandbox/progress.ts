@@ -1,5 +1,6 @@
 /** Reports how far a sandbox's experiments have come, and what they have found so far. */
 import { edgeOf, edgeText, type ServiceEdge } from '#core/compose/resilience/edge.ts';
+import { triesFault } from '#core/compose/resilience/experiments/model/shards.ts';
 import { FAULTS } from '#core/compose/resilience/planning/faults.ts';
 import { CHECK_MS, checkCountOf } from '#core/compose/resilience/planning/sandbox-estimate.ts';
 import type { RecordedEvent, TrafficFault } from '#core/compose/resilience/recording/events.ts';
@@ -61,7 +62,10 @@ export class Progress {
     this.#report = this.#assessment.report(Date.now());
     const { writes = [], sandbox } = this.#report;
     const tested = writes.filter(({ reason }) => reason === undefined).length;
-    this.#total = Math.max(this.#done.size, checkCountOf(tested, sandbox?.faults ?? []));
+    const faults = (sandbox?.faults ?? []).filter((fault) =>
+      triesFault(fault, this.#assessment.experiments?.setting ?? {}),
+    );
+    this.#total = Math.max(this.#done.size, checkCountOf(tested, faults));
     queueMicrotask(() => this.#publish());
     const found = writes.flatMap(({ cells }) => cells.flatMap(({ weaknesses }) => weaknesses));
     return found.flatMap(({ differences }) => differences);

@@ -36,6 +36,18 @@ test('two copies give one report and one recording, and a retest knows the findi
   expect(new Set(fixed)).toEqual(new Set(WEAK));
 });
 
+test('copies try an outage on the writes that a single copy chooses', SLOW, async () => {
+  const market = openMarket('short-smoke.mjs', '', { hasTraffic: false });
+  const outagesOn = async (copies: string) => {
+    const report = await market.test('--faults', 'refused', '--arrival-timeout', '1s', '--copies', copies);
+    return ['fine', 'review', 'weak', 'unclear'].map((state) => checksIn(report, state));
+  };
+  const alone = await outagesOn('1');
+  expect(alone.flat()).not.toEqual([]);
+  // The first of them is kept for the traffic.
+  expect(await outagesOn('3')).toEqual(alone);
+});
+
 test('a copy whose smoke test goes differently is left out, and the first tests every write', SLOW, async () => {
   const market = openMarket('short-smoke.mjs');
   const once = `mkdir "${path.join(market.home, 'ran')}" && "${process.execPath}" "${path.join(market.folder, 'short-smoke.mjs')}"`;

@@ -28,7 +28,7 @@ import {
 } from '../model/write-row.ts';
 import { holdsOf } from '../cases/hold-points.ts';
 import { canInject } from '../cases/in-process.ts';
-import { whyNotOwn } from '../model/shards.ts';
+import { isOwnCheck, whyNotOwn } from '../model/shards.ts';
 import { harmRankOf } from './harm.ts';
 import { statementOrderOf } from './statement-order.ts';
 
@@ -52,14 +52,15 @@ export function writeRowsOf(experiments: Experiments, runMs: number): WriteRow[]
     ({ one, write }) => `${write} ${experiments.faultOf(one)}`,
   );
   return writes.map(({ request, appended, reads }, write): WriteRow => {
-    const foreign = whyNotOwn(request, experiments.setting);
-    if (foreign) return { request, changes: appended, cells: [], reason: foreign };
-    const reason = experiments.untested.get(write);
-    const normal = experiments.normalOf(write);
     const cells = faults.flatMap((fault) => {
+      if (!isOwnCheck(request, fault, experiments.setting)) return [];
       const own = (checks.get(`${write} ${fault}`) ?? []).map(({ one }) => one);
       return cellOf(experiments, { write, fault, own, runMs }) ?? [];
     });
+    const foreign = whyNotOwn(request, experiments.setting);
+    if (foreign) return { request, changes: appended, cells, reason: foreign };
+    const reason = experiments.untested.get(write);
+    const normal = experiments.normalOf(write);
     const changes = normal.repeats.length > 1 ? changesOf(normal) : appended;
     const raced = (checks.get(`${write} null`) ?? [])
       .flatMap(({ one }) => [...readsShowing(one), ...(one.sent.length > 1 ? one.changes.map(placeOf) : [])])
