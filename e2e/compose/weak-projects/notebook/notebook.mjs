@@ -1,3 +1,4 @@
+import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 
 let notes = [];
@@ -6,6 +7,7 @@ let notes = [];
 async function store({ method, url }) {
   if (method === 'POST') notes.push(new URL(url, 'http://store').searchParams.get('text'));
   if (method === 'DELETE') notes = [];
+  if (method !== 'GET' && process.env.BACKUP) writeFileSync(process.env.BACKUP, JSON.stringify(notes));
   return JSON.stringify(notes);
 }
 

@@ -1,5 +1,6 @@
 /** Whenever and however a run ends, the smoke test has ended before the original is back, with all that it had in memory. */
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { PROGRAM_POLL } from '#scripts/test/timeouts.ts';
 import { RUN_LIMIT_MS } from '../resilience/weak-project.testing.ts';
 import { Notebook } from './notebook.testing.ts';
 
@@ -33,6 +34,23 @@ test.for(CASES)('%s while %s', SLOW, async ([signal, stage, line]) => {
   child.kill(signal);
   expect((await ended).code).toBe(signal === 'SIGKILL' ? null : 3);
   await project.expectUntouched();
+});
+
+describe('on two copies', () => {
+  const saved = new Notebook(3);
+  beforeAll(() => saved.start('with-backup.yaml'), RUN_LIMIT_MS);
+  afterAll(() => saved.remove(), RUN_LIMIT_MS);
+
+  test.for(['SIGINT', 'SIGKILL'] as const)('%s while the smoke test runs on the second', SLOW, async (signal) => {
+    const clear = `"${process.execPath}" -e "fetch('http://127.0.0.1:${saved.port}/notes', { method: 'DELETE' })"`;
+    const command = `mkdir "${saved.root}/${signal}" && ${saved.smoke} && ${clear} || ${saved.smoke} endless`;
+    const { child, until, ended } = saved.run('--learn-from', command, '--faults', 'twice', '--copies', '2');
+    await until(/^starting copy 2 of 2/m);
+    await expect.poll(() => saved.smokeProcesses().join(), PROGRAM_POLL).toContain('daemon');
+    child.kill(signal);
+    expect((await ended).code).toBe(signal === 'SIGKILL' ? null : 3);
+    await saved.expectUntouched();
+  });
 });
 
 test('another client ends the run by name, and loses no acknowledged write', SLOW, async () => {

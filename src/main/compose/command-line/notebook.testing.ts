@@ -29,8 +29,10 @@ export class Notebook {
     this.smoke = `"${process.execPath}" "${path.join(this.folder, 'smoke.mjs')}" ${this.port}`;
   }
 
-  async start(): Promise<void> {
+  /** `override` is a Compose file of the project. */
+  async start(override?: string): Promise<void> {
     cpSync(path.join(ROOT, 'e2e/compose/weak-projects/notebook'), this.folder, { recursive: true });
+    if (override) cpSync(path.join(this.folder, override), path.join(this.folder, 'compose.override.yaml'));
     writeFileSync(path.join(this.folder, '.env'), `PORT=${this.port}\n`);
     shareCache(this.#home);
     const panel = await createPanel({ home: this.#home, host: 'web' });
@@ -79,9 +81,14 @@ export class Notebook {
     const lists = [['ps', '--all'], ['volume', 'ls'], ['images'], ['network', 'ls']];
     const leftovers = async () => (await Promise.all(lists.map((list) => docker(...list, ...filter)))).join('');
     await expect.poll(leftovers, PROGRAM_POLL).toBe('');
-    const commandLines = readdirSync('/proc').map((pid) => readProcess(Number(pid), 'cmdline'));
-    expect(commandLines.filter((line) => line.includes(path.join(this.folder, 'smoke.mjs')))).toEqual([]);
+    expect(this.smokeProcesses()).toEqual([]);
     expect([await this.#containers(), await this.send('GET')]).toEqual([this.#before, '["precious"]']);
+  }
+
+  /** Their command lines. */
+  smokeProcesses(): string[] {
+    const commandLines = readdirSync('/proc').map((pid) => readProcess(Number(pid), 'cmdline'));
+    return commandLines.filter((line) => line.includes(path.join(this.folder, 'smoke.mjs')));
   }
 
   #containers(): Promise<string> {

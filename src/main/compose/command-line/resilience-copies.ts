@@ -37,10 +37,13 @@ export async function writesOf({ client }: Pick<Copy, 'client'>): Promise<string
   return [];
 }
 
-async function isAlike(first: Copy, other: Copy): Promise<boolean> {
+/** Null if the smoke test has gone as on the first copy. */
+async function whyUnlike(first: Copy, other: Copy): Promise<string | null> {
+  if (first.commandFailure !== other.commandFailure)
+    return `the command ${other.commandFailure ?? 'succeeded'} this time`;
   const [usual, own] = await Promise.all([first, other].map(writesOf));
   const namesOf = (labels: string[] = []): string => [...new Set(labels.map(withoutNumber))].toSorted().join('\n');
-  return first.commandFailure === other.commandFailure && namesOf(usual) === namesOf(own);
+  return namesOf(usual) === namesOf(own) ? null : 'the command has sent other writes this time';
 }
 
 /**
@@ -58,20 +61,21 @@ export async function withCopies(
   const which = `copy ${copies.length + 1} of ${plan.count}`;
   ports.stderr(`starting ${which}, which pauses the project and runs the command again; --copies 1 avoids that\n`);
   const quiet = withSeparateHome({ ...ports, stdout: () => undefined, stderr: () => undefined });
-  const state: { code?: ExitCode; isUsed?: true; error?: unknown } = {};
+  const state: { code?: ExitCode; isUsed?: true; error?: unknown; unlike?: string | null } = {};
   const use: Use = async (copy) => {
-    if (!(await isAlike(copies[0], copy))) return EXIT.inconclusive;
+    state.unlike = await whyUnlike(copies[0], copy);
+    if (state.unlike !== null) return EXIT.inconclusive;
     state.isUsed = true;
     return (state.code = await withCopies(host, plan, [...copies, copy], test));
   };
   await hostPanel(quiet, ({ client }) =>
     plan.open({ ports: quiet, client, signal }, copies, use).catch((error: unknown) => void (state.error = error)),
   );
-  const { code, isUsed, error } = state;
+  const { code, isUsed, error, unlike } = state;
   if (error !== undefined && (isUsed || isOriginalDamaged(error))) throw error;
   if (code !== undefined) return code;
   signal.throwIfAborted();
-  const reason = error === undefined ? 'the command has sent other writes this time' : messageOf(error);
+  const reason = error === undefined ? (unlike ?? 'the command has completed no write this time') : messageOf(error);
   ports.stderr(`warning: continuing without ${which}: ${reason}\n`);
   return test(copies);
 }

@@ -85,6 +85,9 @@ type Options = SandboxOptions & Pick<ResilienceStart, 'storeLogin'>;
 const printNotes = ({ stderr }: CommandPorts, notes: readonly ResilienceMessage[]): void =>
   notes.forEach((note) => stderr(`${englishText(note)}.\n`));
 
+const withoutAssurance = (notes: readonly ResilienceMessage[]): ResilienceMessage[] =>
+  notes.filter(({ text }) => text !== 'resilience.copy.back');
+
 /** Opens a copy, learns its writes, and calls `use`. The copy is gone when this settles, and `onClosed` gets what was checked then. */
 async function onCopy(
   { ports, client, signal }: Host,
@@ -145,18 +148,24 @@ export async function inSandbox(
     const acceptsLoss =
       options.yes ?? (refusals.length === 0 && losses.length > 0 && (await ports.confirm?.(question)));
     const [host, request, startMs] = [{ ports, client, signal }, { ...wanted, acceptsLoss }, Date.now()];
-    const open: Plan['open'] = (other, beside, use) =>
-      onCopy(other, { ...request, beside: beside.map(({ name }) => name) }, options, {
+    // A copy that fails while it opens resumes the project without checking it.
+    let unchecked = 0;
+    const open: Plan['open'] = (other, beside, use) => {
+      unchecked += 1;
+      return onCopy(other, { ...request, beside: beside.map(({ name }) => name) }, options, {
         use,
-        // The first copy has the last word on the project.
-        onClosed: (checked) => printNotes(ports, checked.slice(0, -1)),
+        onClosed(checked) {
+          unchecked -= 1;
+          printNotes(ports, withoutAssurance(checked));
+        },
       });
+    };
     return onCopy(host, request, options, {
       async use(first) {
         const count = await countCopies(first, options, Date.now() - startMs);
         return withCopies(host, { count, open }, [first], (copies) => test(copies, signal));
       },
-      onClosed: (checked) => printNotes(ports, checked),
+      onClosed: (checked) => printNotes(ports, unchecked === 0 ? checked : withoutAssurance(checked)),
     });
   };
   const inRunningPanel = async (client: Client): Promise<ExitCode | null> => {
