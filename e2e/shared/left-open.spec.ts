@@ -56,7 +56,7 @@ async function expectSame(name: PageName, open: Page, fresh: Page): Promise<void
   }).toPass();
 }
 
-test('every page follows a kill, a respawn, a restart of the master and a resumed cluster', async ({
+test('every page follows a kill, a respawn, a restart of the master and a resumed cluster @alone', async ({
   own,
   openWindow,
 }) => {

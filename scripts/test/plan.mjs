@@ -10,7 +10,8 @@ const kubernetes = { name: 'kubernetes', vitest: 'kubernetes', workers: 3, needs
 
 /** End-to-end tests without the tag `@docker` run their nodes as processes, which start much faster. */
 const onProcesses = { needs: ['chromium'], env: { ORRERY_JOURNEY_ENGINE: 'process' } };
-const browser = { name: 'e2e', playwright: ['web'], ...onProcesses };
+const browser = { name: 'e2e', playwright: ['web'], excluded: ['alone'], ...onProcesses };
+const browserAlone = { ...browser, name: 'e2e-alone', required: ['alone'], excluded: [] };
 const desktop = { name: 'e2e-desktop', playwright: ['electron-stub'], ...onProcesses };
 const browserOnDocker = {
   name: 'e2e-docker',
@@ -35,8 +36,8 @@ const ALL = [
   [[resilience], [resilienceEndToEnd, podman], staticStages.map(inBackground)],
   // An open window draws for as long as its test lasts. Beside the resilience tests, that is twice as long.
   [[browser, desktop, browserOnDocker], [processes, docker], [inBackground({ ...unitStage, workers: 1 })]],
-  // On an overloaded machine, pods do not become ready in time.
-  [[kubernetes]],
+  // On an overloaded machine, a window for every page takes ten times as long, and pods do not become ready in time.
+  [[browserAlone, kubernetes]],
 ];
 
 /** What a run of each tier does not cover, for its summary. */

@@ -79,17 +79,21 @@ describe('monitor client', () => {
     expect(heard).toEqual(['hello 1', 'lost', 'hello 2']);
   });
 
-  test('a stall of its own process is not silence, but a monitor that sends nothing is lost', async () => {
-    const stream = nextStream();
-    client.open();
-    const response = await stream;
-    response.write(hello());
-    await hears('hello 1');
-    await new Promise((resolve) => response.write(event('worker-1'), resolve));
-    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, IDLE_TIMEOUT_MS + 100);
-    await hears('lost');
-    expect(heard).toEqual(['hello 1', 'event worker-1', 'lost']);
-  });
+  test(
+    'a stall of its own process is not silence, but a monitor that sends nothing is lost',
+    { tags: ['slow'] },
+    async () => {
+      const stream = nextStream();
+      client.open();
+      const response = await stream;
+      response.write(hello());
+      await hears('hello 1');
+      await new Promise((resolve) => response.write(event('worker-1'), resolve));
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, IDLE_TIMEOUT_MS + 100);
+      await hears('lost');
+      expect(heard).toEqual(['hello 1', 'event worker-1', 'lost']);
+    },
+  );
 
   test.each([
     ['another protocol', hello({ protocol: 99 })],
