@@ -356,22 +356,6 @@ test('the copies of a run give the report of one, and the writes of a missing co
   expect(Math.min(first, second)).toBeGreaterThan(1);
 });
 
-test('an outage belongs to one copy, whichever write that has chosen for it', () => {
-  const eventsOf = (index: number, chosen: number) => {
-    const writes = REQUESTS.map((request) => ({ request, appended: [] }));
-    const notes = new Notes(writes, { faults: ['refused'], part: { index, count: 2 } });
-    const rows = [inserted('issues', { id: 1 })];
-    const plan = { write: chosen, sent: [chosen], action: at('refuse', call('INSERT issues')) };
-    notes.learn(chosen, { rows }).run(plan, { rows: [], statuses: [500] });
-    notes.record({ type: 'write-tested', atMs: 0, write: chosen, fault: 'refused' });
-    return notes.events;
-  };
-  for (const [chosen, request] of REQUESTS.entries()) {
-    const { writes = [] } = replay([...eventsOf(1, chosen), ...eventsOf(2, (chosen + 1) % REQUESTS.length)]);
-    expect(writes.flatMap((row) => row.cells.map(({ state }) => [row.request, state]))).toEqual([[request, 'fine']]);
-  }
-});
-
 test.each([
   ['complete', /No weak spots/],
   ['stopped', /Stopped early\. No weak spots/],

@@ -52,14 +52,16 @@ export function writeRowsOf(experiments: Experiments, runMs: number): WriteRow[]
     ({ one, write }) => `${write} ${experiments.faultOf(one)}`,
   );
   return writes.map(({ request, appended, reads }, write): WriteRow => {
-    const cells = faults.flatMap((fault) => {
+    const foreign = whyNotOwn(request, experiments.setting);
+    const reason = experiments.untested.get(write);
+    const cells = faults.flatMap((fault): WriteCell | [] => {
       if (!isOwnCheck(request, fault, experiments.setting)) return [];
       const own = (checks.get(`${write} ${fault}`) ?? []).map(({ one }) => one);
-      return cellOf(experiments, { write, fault, own, runMs }) ?? [];
+      const cell = cellOf(experiments, { write, fault, own, runMs });
+      // The row of the write's own copy replaces this one, so only a cell can keep the reason.
+      return cell ?? (foreign && reason ? { fault, state: 'unclear', said: [reason], weaknesses: [] } : []);
     });
-    const foreign = whyNotOwn(request, experiments.setting);
     if (foreign) return { request, changes: appended, cells, reason: foreign };
-    const reason = experiments.untested.get(write);
     const normal = experiments.normalOf(write);
     const changes = normal.repeats.length > 1 ? changesOf(normal) : appended;
     const raced = (checks.get(`${write} null`) ?? [])
