@@ -36,7 +36,7 @@ const ALL = [
   [[resilience], [resilienceEndToEnd, podman], staticStages.map(inBackground)],
   // An open window draws for as long as its test lasts. Beside the resilience tests, that is twice as long.
   [[browser, desktop, browserOnDocker], [processes, docker], [inBackground({ ...unitStage, workers: 1 })]],
-  // On an overloaded machine, a window for every page takes ten times as long, and pods do not become ready in time.
+  // On an overloaded machine, a window for every page runs into its time limit, and pods do not become ready in time.
   [[browserAlone, kubernetes]],
 ];
 

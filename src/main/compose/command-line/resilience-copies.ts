@@ -61,17 +61,17 @@ export async function withCopies(
   const which = `copy ${copies.length + 1} of ${plan.count}`;
   ports.stderr(`starting ${which}, which pauses the project and runs the command again; --copies 1 avoids that\n`);
   const quiet = withSeparateHome({ ...ports, stdout: () => undefined, stderr: () => undefined });
-  const state: { code?: ExitCode; isUsed?: true; error?: unknown; unlike?: string | null } = {};
+  const state: { code?: ExitCode; error?: unknown; unlike?: string | null } = {};
   const use: Use = async (copy) => {
     state.unlike = await whyUnlike(copies[0], copy);
     if (state.unlike !== null) return EXIT.inconclusive;
-    state.isUsed = true;
     return (state.code = await withCopies(host, plan, [...copies, copy], test));
   };
   await hostPanel(quiet, ({ client }) =>
     plan.open({ ports: quiet, client, signal }, copies, use).catch((error: unknown) => void (state.error = error)),
   );
-  const { code, isUsed, error, unlike } = state;
+  const { code, error, unlike } = state;
+  const isUsed = unlike === null;
   if (error !== undefined && (isUsed || isOriginalDamaged(error))) throw error;
   if (code !== undefined) return code;
   signal.throwIfAborted();
