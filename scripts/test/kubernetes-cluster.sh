@@ -10,7 +10,7 @@ name=orrery-test-kubernetes
 programs=/opt/orrery-tests/kubernetes
 bin=$programs/bin
 net=10.234 # Machine N is .0.(10+N), its pods are .N.x, and services are .200.x.
-registry=127.0.0.1:41190
+registry=127.0.0.1:11190 # Below the ephemeral range, where any outgoing connection may hold the port.
 volumes_per_machine=60 # Each serves one claim only, because nothing recycles it.
 
 [ $# -ge 2 ] || { sed -n '2,7s/^# //p' "$0"; exit 2; }
@@ -150,7 +150,8 @@ up() {
   make_images
   configure
   docker network create --internal --subnet $net.0.0/16 "$name"
-  run registry --network host "$name:machine" docker-registry serve registry.yaml
+  run registry --network host "$name:machine" sh -c 'exec docker-registry serve registry.yaml >registry.log 2>&1'
+  retry curl --fail --noproxy '*' "http://$registry/v2/"
   for n in $machines; do create_machine "$n"; done
   start_control_plane
   for n in $machines; do join_machine "$n"; done
