@@ -60,6 +60,7 @@ test('a weak spot under learned requests is found, fixed and retested @docker @r
     await page.getByRole('button', { name: 'Done' }).click();
     await expect(page.getByRole('table', { name: 'Writes' })).toContainText('POST web:8000/buy');
     await expect(page.getByText('The project’s usual ports lead to the original')).toBeVisible();
+    await expect(page.getByRole('img', { name: 'api → seats: Reached' })).toBeVisible();
   });
 
   await test.step('without a store, traffic shows how the services cope, and the data is not tested', async () => {

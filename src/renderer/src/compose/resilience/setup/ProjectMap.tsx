@@ -7,6 +7,7 @@ import { useParsed } from '../../../shared/features/topology/use-parsed.ts';
 import { useCluster } from '../../../shared/stores/cluster-store.ts';
 import { allConnections, useSampled } from '../../../shared/stores/samples-store.ts';
 import { t } from '../../messages/i18n.ts';
+import { useHasCopy } from '../copy/copy-store.ts';
 import { useLearning } from '../learning-store.ts';
 import { serviceIn } from '../resilience-view.ts';
 import { layOutMap, linksOf, type MapLink, type Reach } from './project-map.ts';
@@ -24,10 +25,11 @@ const victimOf = (one: Fault): string | undefined =>
 export function ProjectMap({ faults }: { faults?: readonly Fault[] }) {
   const nodes = useCluster((snapshot) => snapshot.nodes);
   const { phase, requests = [] } = useLearning() ?? {};
-  // Nothing is chosen until the requests have been tried.
+  // A copy is tested with every request. Elsewhere, nothing is chosen until the requests have been tried.
+  const countsAll = useHasCopy() || phase !== 'idle';
   const reached = faults
     ? []
-    : requests.flatMap(({ isChosen, connections }) => (isChosen || phase !== 'idle' ? connections : []));
+    : requests.flatMap(({ isChosen, connections }) => (isChosen || countsAll ? connections : []));
   const links = useParsed<MapLink[]>(useSampled(() => JSON.stringify(linksOf(nodes, allConnections(), reached))));
   const { placed, box, edges } = useMemo(() => {
     const layout = layOutMap([...new Set(nodes.map(({ node }) => serviceIn(nodes, node)))], links);
