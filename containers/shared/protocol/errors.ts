@@ -75,6 +75,9 @@ export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
+/** The message without its full stop, for use inside another sentence. */
+export const clauseOf = (error: unknown): string => messageOf(error).replace(/\.$/, '');
+
 /** Converts any thrown value to an OrreryError. Errors of other types get the code `internal`. */
 export function toOrreryError(error: unknown, node = 'this node'): OrreryError {
   if (error instanceof OrreryError) return error;

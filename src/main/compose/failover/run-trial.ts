@@ -3,7 +3,7 @@
  * The trial then heals the fault, waits for recovery and reads the writes back.
  */
 import { setTimeout as delay } from 'node:timers/promises';
-import { messageOf } from '#protocol/errors.ts';
+import { clauseOf, messageOf } from '#protocol/errors.ts';
 import type { StoreSetup } from '#core/compose/failover/advice.ts';
 import { nodesOfStore } from '#core/compose/failover/choose-store.ts';
 import {
@@ -249,6 +249,6 @@ async function readBack(
     const isStillLeader = leadersIn(await readRoles(stores, store)).includes(leader);
     return isStillLeader ? { values: new Set(values) } : { error: `${leader} lost its role meanwhile` };
   } catch (error) {
-    return { error: messageOf(error).replace(/\.$/, '') };
+    return { error: clauseOf(error) };
   }
 }

@@ -1,5 +1,5 @@
 /** The order of a sandbox's experiments. Every write is sent twice before any is cut, so that a stopped run has reached them all. */
-import { messageOf } from '#protocol/errors.ts';
+import { clauseOf } from '#protocol/errors.ts';
 import { requestsOf } from '#core/compose/resilience/experiments/report/conditions.ts';
 import { errorStatusPlansOf } from '#core/compose/resilience/experiments/cases/error-statuses.ts';
 import { checkCutOf, readCutsOf, repeatedReadCutOf } from '#core/compose/resilience/experiments/cases/failed-reads.ts';
@@ -187,7 +187,7 @@ export class Procedure {
     for (const write of this.#testable)
       await work(write).catch((error: unknown) => {
         this.#context.bench.signal.throwIfAborted();
-        const reason = message('resilience.write.untested.error', { reason: messageOf(error) });
+        const reason = message('resilience.write.untested.error', { reason: clauseOf(error) });
         this.#context.record({ type: 'write-untested', atMs: Date.now(), write, reason });
       });
   }

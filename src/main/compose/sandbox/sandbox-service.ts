@@ -1,5 +1,5 @@
 /** Tests the writes of a disposable copy: first one at a time from a saved state, then under outages and traffic. */
-import { messageOf, OrreryError } from '#protocol/errors.ts';
+import { clauseOf, OrreryError } from '#protocol/errors.ts';
 import type { Client, HandlersOf, InputOf } from '#contract/contract.ts';
 import { isFurtherCopy, type ResilienceStart } from '#contract/resilience-schema.ts';
 import type { Reproduction, SeenWrite } from '#contract/sandbox-schema.ts';
@@ -274,7 +274,7 @@ export class SandboxService {
         throw error;
       const note = message('resilience.write.no-outages', {
         faults: options.faults.join(', '),
-        reason: messageOf(error),
+        reason: clauseOf(error),
       });
       const event: RecordedEvent = signal.aborted
         ? { type: 'ended', atMs: Date.now(), end: 'stopped', leftWorking: null }

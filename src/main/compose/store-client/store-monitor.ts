@@ -4,7 +4,7 @@
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
-import { messageOf, OrreryError } from '#protocol/errors.ts';
+import { clauseOf, OrreryError } from '#protocol/errors.ts';
 import type { MemberStatus } from '#protocol/store-client.ts';
 import type { ProjectContainer } from '#core/shared/services/container.ts';
 import { chooseStore } from '#core/compose/failover/choose-store.ts';
@@ -78,13 +78,13 @@ export class StoreMonitor {
         // No store is being watched. `chooseStore` is called only for its error, which explains why none was found.
         const choice = { project: this.#session.project.name, service: null, hasGivenPassword: false };
         const explanation = chooseStore(detection, choice);
-        return explanation instanceof OrreryError ? explanation.message.replace(/\.$/, '') : 'Roles are not known yet';
+        return explanation instanceof OrreryError ? clauseOf(explanation) : 'Roles are not known yet';
       }
       if (starting !== undefined) return `${starting.product} in ${starting.nodes.join(', ')} does not respond yet`;
       const problems = await Promise.all(this.#watches.map(({ store }) => this.#problemOf(store)));
       return problems.find((problem) => problem !== null) ?? null;
     } catch (error) {
-      return messageOf(error).replace(/\.$/, '');
+      return clauseOf(error);
     }
   }
 

@@ -1,5 +1,5 @@
 /** The stores in a copy's volumes: its files, and each SQLite database among them. Their calls cross no network. */
-import { messageOf } from '#protocol/errors.ts';
+import { clauseOf } from '#protocol/errors.ts';
 import { FILES, type FileCall, type FileCalls, type FileListing, type FileStep } from '#protocol/file-client.ts';
 import { keepsOwnFiles } from '#core/compose/failover/programs.ts';
 import type { ProjectSession } from '../../project/project-session.ts';
@@ -30,7 +30,7 @@ export class FileStores {
       files.#list(await files.call('start', { roots: access.roots }));
     } catch (error) {
       await files.close();
-      files.listing.untracked.push({ service: FILES, cause: messageOf(error).replace(/\.$/, '') });
+      files.listing.untracked.push({ service: FILES, cause: clauseOf(error) });
     }
     return files;
   }

@@ -2,7 +2,7 @@
  * Freezes the original's containers and thaws them. Unlike a stop, that keeps their memory, processes and open
  * connections. Off their networks, they hold no port, and nothing can queue a request for them.
  */
-import { messageOf } from '#protocol/errors.ts';
+import { clauseOf, messageOf } from '#protocol/errors.ts';
 import { addressNumber } from '#core/compose/sandbox/copy/networks.ts';
 import type { Endpoint, OriginalContainer } from '#core/shared/services/original.ts';
 import { settleAll } from '../../../../shared/engine/concurrency.ts';
@@ -48,7 +48,7 @@ export async function thaw(
   const failed =
     ({ name }: OriginalContainer) =>
     (error: unknown) =>
-      void thawed.failures.push(`${name}: ${messageOf(error).replace(/\.$/, '')}`);
+      void thawed.failures.push(`${name}: ${clauseOf(error)}`);
   const releases: (() => Promise<void>)[] = [];
   // The engine assigns the lowest free address.
   wanted.sort((a, b) => addressNumber(a.endpoint.address) - addressNumber(b.endpoint.address));
