@@ -170,7 +170,8 @@ describe('a cluster', () => {
     const { endpoints } = await snapshotOf(panel);
     await panel.handlers['nodes.kill']({ nodes: ['master'] });
     await until(panel, stateIs('master', 'dead'));
-    bench.fake.engine.failLaunch('master', new OrreryError('port-taken', { port: firstPort }));
+    const port = Number(new URL(endpoints?.master ?? '').port);
+    bench.fake.engine.failLaunch('master', new OrreryError('port-taken', { port }));
     await panel.handlers['nodes.respawn']({ nodes: ['master'] });
     await until(panel, stateIs('master', 'ready'));
     expect((await snapshotOf(panel)).endpoints).toEqual(endpoints);

@@ -19,8 +19,8 @@ const TIMINGS = {
   backoffMaxMs: 100,
   drainTimeoutMs: { worker: TEST_TIMEOUT_MS, datanode: TEST_TIMEOUT_MS },
 };
-/** Test files run in parallel, so each process gets its own port range. */
-export const firstPort = 20_000 + ((process.pid * 40) % 20_000);
+/** Test files run in parallel, so each process gets its own port range, below the ephemeral ports. */
+export const firstPort = 12_000 + ((process.pid * 40) % 20_000);
 
 type BenchOptions = FakeClusterOptions & {
   /** The data folder. Defaults to a new folder. */

@@ -49,7 +49,7 @@ test('waits for a port used by an outgoing connection, but not for a listening p
 });
 
 test('two panels that start at the same time get different ports', async () => {
-  const own = { from: 49_100, to: 49_109 };
+  const own = { from: 11_100, to: 11_109 };
   const pools = [createPortPool(own), createPortPool(own)];
   const taken = await Promise.all([...pools, ...pools].map((pool) => pool.take()));
   expect(new Set(taken).size).toBe(4);
