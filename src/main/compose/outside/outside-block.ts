@@ -3,7 +3,7 @@
  * with Orrery. It is not a fault of the journal, because it must outlast the healing of all faults.
  */
 import { setTimeout as delay } from 'node:timers/promises';
-import { OrreryError, toOrreryError } from '#protocol/errors.ts';
+import { clauseOf, OrreryError, toOrreryError } from '#protocol/errors.ts';
 import type { TapFault } from '#protocol/tap.ts';
 import type { ProjectSession } from '../project/project-session.ts';
 import type { Tap } from '../tap/tap.ts';
@@ -129,7 +129,7 @@ export class OutsideBlock {
       // A block that has failed no longer ends an isolation, and the project has to be restored.
       this.#isolated.clear();
       await Promise.allSettled([...this.#versions.keys()].map((tap) => tap.heal(ISOLATION.id)));
-      const error = new OrreryError('outside-not-blocked', { reason: `${node}: ${message.replace(/\.$/, '')}` });
+      const error = new OrreryError('outside-not-blocked', { reason: `${node}: ${clauseOf(message)}` });
       this.#ended.abort(error);
       throw error;
     }

@@ -1,5 +1,6 @@
 /** Follows the further copies of a run, each in a panel of its own, so that the run has one progress, report and recording. */
 import { readFileSync } from 'node:fs';
+import { clauseOf } from '#protocol/errors.ts';
 import type { Client } from '#contract/contract.ts';
 import type { ResilienceState } from '#contract/resilience-schema.ts';
 import { isElsewhere } from '#core/compose/resilience/experiments/model/shards.ts';
@@ -59,7 +60,7 @@ function withParts(
   { onEvents }: SandboxOptions,
 ): ResilienceReport {
   const notes = states.flatMap((state) =>
-    state?.failure ? message('resilience.write.copy-failed', { reason: state.failure.error }) : [],
+    state?.failure ? message('resilience.write.copy-failed', { reason: clauseOf(state.failure.error) }) : [],
   );
   onEvents?.(notes.map((note) => ({ type: 'note', atMs: Date.now(), note })));
   const parts = states.flatMap((state) => {

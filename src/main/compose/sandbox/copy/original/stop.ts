@@ -1,5 +1,5 @@
 /** Stops the original's containers and starts them again, in Compose's order and with its hooks. Never recreates one. */
-import { OrreryError } from '#protocol/errors.ts';
+import { clauseOf, OrreryError } from '#protocol/errors.ts';
 import type { OriginalContainer } from '#core/shared/services/original.ts';
 import { pause } from '../../../../shared/engine/concurrency.ts';
 import { outcomesOf } from '../../../project/container-actions.ts';
@@ -32,9 +32,7 @@ async function inOrder(
     },
     (name) => named(name).flatMap((one) => containers.flatMap((other) => (waitsFor(one, other) ? other.name : []))),
   );
-  return outcomes
-    .flatMap((outcome) => (outcome.ok ? [] : `${outcome.node}: ${outcome.error?.replace(/\.$/, '')}`))
-    .join('; ');
+  return outcomes.flatMap((outcome) => (outcome.ok ? [] : `${outcome.node}: ${clauseOf(outcome.error)}`)).join('; ');
 }
 
 /** Throws `sandbox-failed`. */
