@@ -296,7 +296,7 @@ test.each<Row>([
   [
     'a request while another is overdue',
     hung([request(0, Infinity), lost(request(1, Infinity), 9_000)]),
-    'violated: weak.no-timeout.request(GET /, 34 s); caller at [0]; said.waits(34 s); topic timeout',
+    'violated: weak.no-timeout.request(GET /, 34 s); caller at [0]; said.waits(34 s); remedy.no-timeout.request; topic timeout',
   ],
   [
     'a request of that name to another service',
@@ -313,6 +313,8 @@ const waiting = (faultMs: number, traffic: Traffic = [], more: Check = {}): Chec
   ...more,
 });
 const retries = (count: number) => every(500, 1, 500 * count, (atMs) => query(atMs, 1, REFUSED));
+const OVERDUE =
+  'violated: weak.no-timeout.request(GET /, 33 s); caller at [0]; said.waits(33 s); remedy.no-timeout.request; topic timeout';
 const KNOWN = { known: ['no-timeout' as const] };
 
 test.each<Row>([
@@ -327,10 +329,11 @@ test.each<Row>([
     waiting(2_050, request(500, 20, FAILED), { normal: usually((atMs) => visit(atMs, 400)) }),
     'holds: 1 witnesses',
   ],
+  ['has waited for 33 s', waiting(33_000), OVERDUE],
   [
-    'has waited for 33 s',
-    waiting(33_000),
-    'violated: weak.no-timeout.request(GET /, 33 s); caller at [0]; said.waits(33 s); topic timeout',
+    'lost its connection and waits, while later ones fail at once',
+    { traffic: [request(-100, Infinity), query(5, 1, RESET), request(500, 20, FAILED)], faultMs: 33_000 },
+    'violated: weak.no-timeout.request(GET /, 33 s); caller at [-100]; said.waits(33 s); remedy.no-timeout.request',
   ],
   [
     'queues behind others that time out',
@@ -338,11 +341,7 @@ test.each<Row>([
     'holds: 2 witnesses',
   ],
   ['queues behind one with a long timeout', waiting(33_000, request(1, 20_000, FAILED)), 'holds: 1 witnesses'],
-  [
-    'waits for a new connection, after the open one timed out',
-    waiting(33_000, request(1, 5_000, FAILED)),
-    'violated: weak.no-timeout.request(GET /, 33 s); caller at [0]; said.waits(33 s); topic timeout',
-  ],
+  ['waits for a new connection, after the open one timed out', waiting(33_000, request(1, 5_000, FAILED)), OVERDUE],
   [
     'began after the first ones failed, and has waited up to 5 s longer than they did',
     { traffic: [request(0, 10_000, FAILED), request(15_000, Infinity)], faultMs: 30_000 },
@@ -353,31 +352,15 @@ test.each<Row>([
     { traffic: [request(0, 10_000, FAILED), request(14_999, Infinity)], faultMs: 30_000 },
     'inconclusive: said.still-waits(15 s); awaits fault',
   ],
-  [
-    'queues behind one whose client left',
-    waiting(33_000, request(1, 5_000, GAVE_UP)),
-    'violated: weak.no-timeout.request(GET /, 33 s); caller at [0]; said.waits(33 s); topic timeout',
-  ],
-  [
-    'gets its response only after the fault',
-    { traffic: request(0, 34_000), faultMs: 33_000, afterMs: 2_000 },
-    'violated: weak.no-timeout.request(GET /, 33 s); caller at [0]; said.waits(33 s); topic timeout',
-  ],
+  ['queues behind one whose client left', waiting(33_000, request(1, 5_000, GAVE_UP)), OVERDUE],
+  ['gets its response only after the fault', { traffic: request(0, 34_000), faultMs: 33_000, afterMs: 2_000 }, OVERDUE],
   [
     'retries on a starved machine',
     waiting(33_000, [retries(11), pressure(0), request(1, Infinity)]),
     'inconclusive: said.too-busy',
   ],
-  [
-    'retries there only five times',
-    waiting(33_000, [retries(10), pressure(0), request(1, Infinity)]),
-    'violated: weak.no-timeout.request(GET /, 33 s); caller at [0]; said.waits(33 s); topic timeout',
-  ],
-  [
-    'retries on a quiet machine',
-    waiting(33_000, retries(20)),
-    'violated: weak.no-timeout.request(GET /, 33 s); caller at [0]; said.waits(33 s); topic timeout',
-  ],
+  ['retries there only five times', waiting(33_000, [retries(10), pressure(0), request(1, Infinity)]), OVERDUE],
+  ['retries on a quiet machine', waiting(33_000, retries(20)), OVERDUE],
   [
     'waits for 8 s, in a caller known to lack a timeout',
     waiting(8_000, [], KNOWN),

@@ -126,7 +126,7 @@ function everyRequestEnds(facts: CheckFacts): Result {
     const isRetrying = facts.calls.length > MIN_RETRIES * requests.length;
     return facts.isStarved && isRetrying
       ? inconclusive(message('resilience.said.too-busy'))
-      : stillWaits(facts, '.request', oldest);
+      : requestWaits(facts, oldest, late);
   }
   return facts.faultMs >= patienceMs(facts) && facts.known.has('no-timeout')
     ? unobservable(timed('resilience.unseen.timeout', waitMs))
@@ -237,18 +237,31 @@ const lostTrack = ([lost]: readonly Call[]): Result =>
 
 function stillWaits(
   facts: CheckFacts,
-  kind: '' | '.earlier' | '.job' | '.body' | '.login' | '.request' | '.worker',
+  kind: '' | '.earlier' | '.job' | '.body' | '.login' | '.worker',
   call: Call,
 ): Result {
   const { requests, during, edge, earlierWait } = facts;
   const waitMs = (kind === '.earlier' && earlierWait?.waitMs) || elapsedMs(call, during.endMs);
   const description = timed(`resilience.weak.no-timeout${kind}`, waitMs, { ...edgeOf(edge), name: nameOf(call) });
   const request = requests.findLast((one) => one.startMs <= call.startMs && isInFlightAt(one, during.endMs));
-  const examples = request && kind !== '.job' && kind !== '.request' ? [request, call] : [call];
-  return violated(description, kind === '.request' ? 'caller' : 'connection', examples, {
+  const examples = request && kind !== '.job' ? [request, call] : [call];
+  return violated(description, 'connection', examples, {
     label: timed('resilience.said.waits', waitMs),
     ...((kind === '.body' || kind === '.login') && { remedy: message(`resilience.remedy.no-timeout${kind}`) }),
     topic: 'timeout',
+  });
+}
+
+function requestWaits({ requests, during, edge, fault }: CheckFacts, request: Call, late: readonly Call[]): Result {
+  const waitMs = elapsedMs(request, during.endMs);
+  const description = timed('resilience.weak.no-timeout.request', waitMs, { ...edgeOf(edge), name: nameOf(request) });
+  const beganDuring = ({ startMs }: Call): boolean => startMs >= during.startMs;
+  // If later requests end, a new connection has its timeout, and only a retest that breaks an open one can show a fix.
+  const needsBreak = fault === 'refused' && requests.some(beganDuring) && !late.some(beganDuring);
+  return violated(description, 'caller', [request], {
+    label: timed('resilience.said.waits', waitMs),
+    remedy: message('resilience.remedy.no-timeout.request'),
+    ...(needsBreak ? { dependsOn: ['connections'] } : { topic: 'timeout' }),
   });
 }
 
@@ -322,6 +335,11 @@ export const noTimeout: Claim = {
       '{from} times out only until a response begins: it still waits for the rest from {to} after {time}',
       'Le timeout de {from} ne couvre que le début d’une réponse : il attend encore la suite de {to} après {time}',
       'El timeout de {from} solo cubre el inicio de una respuesta: sigue esperando el resto de {to} tras {time}',
+    ],
+    'resilience.remedy.no-timeout.request': [
+      'Limit how long a request may wait in all: for the pool, in the client’s queue, and across its retries.',
+      'Limitez l’attente totale d’une requête : pour le pool, dans la file du client et sur l’ensemble de ses tentatives.',
+      'Limite la espera total de una petición: por el pool, en la cola del cliente y a lo largo de sus reintentos.',
     ],
     'resilience.remedy.no-timeout.body': [
       'Keep the timeout running until the whole response has been read.',

@@ -77,7 +77,14 @@ test('a cell has the connections that its fault broke, and the length of the out
   ).toEqual({ connections: 3, outageMs: 4_900 });
 });
 
+const interrupted = (later: Traffic): Check => ({
+  traffic: [request(-100, Infinity), query(5, 1, RESET), later],
+  faultMs: 33_000,
+});
+
 test.each<[string, Check, object | undefined]>([
+  ['a hang of only the interrupted request takes its connection', interrupted(refusedVisit(500)), { connections: 1 }],
+  ['a hang of later requests too does not', interrupted(request(500, Infinity)), undefined],
   ['a leak takes its broken connections', stopsCalling(RESETS), { connections: 4 }],
   [
     'giving up after a restart takes its outage',

@@ -101,9 +101,9 @@ export const resilienceTexts: Record<ResilienceMessage['text'], Text> = {
     'apareció tras {names}, que esta prueba omitió',
   ],
   'resilience.unconfirmed.connections': [
-    'it showed after errors on {before} connections, and this fault met {now}',
-    'il est apparu après des erreurs sur {before} connexions, et cette panne en a touché {now}',
-    'apareció tras errores en {before} conexiones, y este fallo alcanzó {now}',
+    'it showed after errors on {before, plural, one {# connection} other {# connections}}, and this fault met {now}',
+    'il est apparu après des erreurs sur {before, plural, one {# connexion} other {# connexions}}, et cette panne en a touché {now}',
+    'apareció tras errores en {before, plural, one {# conexión} other {# conexiones}}, y este fallo alcanzó {now}',
   ],
   'resilience.unconfirmed.outage': [
     'it showed after an outage of {before}, and this one lasted {now}',
