@@ -78,7 +78,8 @@ test('checks real requests before the first fault, and stores none of their secr
   const { site, cookies } = await install(wordpress);
   const report = await wordpress.run({
     faults: ['refused'],
-    only: ['wordpress -> db'],
+    // Not the database: WordPress can retry for over 33 s in a request that happens to lose its connection.
+    only: ['nginx -> wordpress'],
     requests: [
       `curl '${site}/wp-admin/profile.php' -H '${HOST}' -b '${cookies}'`,
       `GET nginx:80/wp-admin/edit.php -H '${HOST}' -b 'expired=${SECRET}'`,
