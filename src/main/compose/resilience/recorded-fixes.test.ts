@@ -79,6 +79,17 @@ describe('a leak that showed only after an earlier fault had grown the pool', ()
   });
 });
 
+test('a weak spot that showed by chance is not fixed by a run that misses it', () => {
+  const before = structuredClone(reportOf('orders-no-timeout'));
+  for (const weakness of checksOf(before).flatMap(({ cell }) => cell.weaknesses))
+    weakness.shownBy = { isByChance: true };
+  expect(retest(before, reportOf('orders-none'))).toEqual({
+    lines: [expect.stringMatching(/^Fix not confirmed: .* which no retest can repeat/)],
+    remaining: ['no-timeout'],
+    fixed: 0,
+  });
+});
+
 test('a client that gave up during a long restart is not fixed by a short one', () => {
   expect(retest(reportOf('nats-long-restart'), reportOf('nats-short-restart'))).toEqual({
     lines: [expect.stringMatching(/^Fix not confirmed: worker → nats, restarted: it showed after an outage of/)],

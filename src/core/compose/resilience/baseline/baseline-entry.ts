@@ -45,6 +45,7 @@ export const entrySchema = z.object({
         connections: z.number().exactOptional(),
         outageMs: z.number().exactOptional(),
         earlierFaults: z.array(z.enum(FAULT_NAMES)).exactOptional(),
+        isByChance: z.literal(true).exactOptional(),
       }),
     )
     .optional(),

@@ -22,6 +22,7 @@ export type Exposure = { connections: number; outageMs: number };
 export type Conditions = Partial<Exposure> & {
   earlierFaults?: FaultName[];
   requests?: string[];
+  isByChance?: true;
 };
 
 /** A weak spot. `said` describes it. The optional fields are missing in reports of earlier releases. */

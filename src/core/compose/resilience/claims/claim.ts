@@ -42,6 +42,8 @@ export type Violated = {
   restsOn: 'connection' | 'caller' | 'operations';
   /** The measures of the fault on which it depends. A fault that is clearly milder in one of them cannot show a fix. */
   dependsOn?: (keyof Exposure)[];
+  /** Set if it depends on the moment at which the fault began. No retest can repeat that, so none can show a fix. */
+  isByChance?: true;
   /** Set if it can happen by chance, so that a repeat must confirm it. This is what the check says if the repeat passes. */
   ifUnconfirmed?: ResilienceMessage;
   /** The requests and calls that show it. */
@@ -112,7 +114,7 @@ export const violated = (
   description: ResilienceMessage,
   restsOn: Violated['restsOn'],
   counterexample: readonly Call[],
-  details: Pick<Violated, 'label' | 'topic' | 'remedy' | 'dependsOn' | 'ifUnconfirmed'> = {},
+  details: Pick<Violated, 'label' | 'topic' | 'remedy' | 'dependsOn' | 'isByChance' | 'ifUnconfirmed'> = {},
 ): Violated => ({ is: 'violated', description, restsOn, counterexample, ...details });
 
 export const inconclusive = (

@@ -256,12 +256,13 @@ function requestWaits({ requests, during, edge, fault }: CheckFacts, request: Ca
   const waitMs = elapsedMs(request, during.endMs);
   const description = timed('resilience.weak.no-timeout.request', waitMs, { ...edgeOf(edge), name: nameOf(request) });
   const beganDuring = ({ startMs }: Call): boolean => startMs >= during.startMs;
-  // If later requests end, a new connection has its timeout, and only a retest that breaks an open one can show a fix.
-  const needsBreak = fault === 'refused' && requests.some(beganDuring) && !late.some(beganDuring);
+  const waiting = late.filter((one) => isInFlightAt(one, during.endMs));
+  // If later requests end, a new connection has its timeout. The wait depends on where the fault interrupted this one.
+  const isByChance = fault === 'refused' && requests.some(beganDuring) && !waiting.some(beganDuring);
   return violated(description, 'caller', [request], {
     label: timed('resilience.said.waits', waitMs),
     remedy: message('resilience.remedy.no-timeout.request'),
-    ...(needsBreak ? { dependsOn: ['connections'] } : { topic: 'timeout' }),
+    ...(isByChance ? { isByChance } : { topic: 'timeout' }),
   });
 }
 

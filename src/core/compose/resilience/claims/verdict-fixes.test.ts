@@ -83,7 +83,8 @@ const interrupted = (later: Traffic): Check => ({
 });
 
 test.each<[string, Check, object | undefined]>([
-  ['a hang of only the interrupted request takes its connection', interrupted(refusedVisit(500)), { connections: 1 }],
+  ['a hang of only the interrupted request takes chance', interrupted(refusedVisit(500)), { isByChance: true }],
+  ['also if a later one fails slowly', interrupted(request(500, 5_000, FAILED)), { isByChance: true }],
   ['a hang of later requests too does not', interrupted(request(500, Infinity)), undefined],
   ['a leak takes its broken connections', stopsCalling(RESETS), { connections: 4 }],
   [

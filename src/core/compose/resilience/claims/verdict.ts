@@ -172,12 +172,17 @@ function heldKinds(outcomes: readonly Outcome[], { exits }: CheckFacts): Weaknes
   );
 }
 
-function conditionsOf({ needsRestart }: Claim, { dependsOn = [] }: Violated, facts: CheckFacts): Conditions {
+function conditionsOf(
+  { needsRestart }: Claim,
+  { dependsOn = [], isByChance }: Violated,
+  facts: CheckFacts,
+): Conditions {
   const { earlierFaults, timeline, edge } = facts;
   // Damage that lasts may have built up over the earlier faults.
   const isLasting = needsRestart === true || timeline.staysDown(edge.from);
   return {
     ...Object.fromEntries(dependsOn.map((measure) => [measure, exposureOf(facts)[measure]])),
+    ...(isByChance && { isByChance }),
     ...(isLasting && earlierFaults.length > 0 && { earlierFaults }),
   };
 }

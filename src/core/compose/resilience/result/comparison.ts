@@ -37,6 +37,7 @@ export function whyNotFixed(
   shownBy: Conditions,
 ): ResilienceMessage | null {
   if (DATA_KINDS.some((one) => one === kind)) return message('resilience.unconfirmed.data');
+  if (shownBy.isByChance) return message('resilience.unconfirmed.chance');
   if (isInconclusive(cell)) return cell.said[0] ?? message('resilience.baseline.unclear');
   const requests = (shownBy.requests ?? []).filter((request) => !requestsOf(cell).includes(request));
   if (requests.length > 0) return message('resilience.unconfirmed.requests', { names: requests.join(', ') });

@@ -110,6 +110,11 @@ export const resilienceTexts: Record<ResilienceMessage['text'], Text> = {
     'il est apparu après une panne de {before}, et celle-ci a duré {now}',
     'apareció tras una caída de {before}, y esta duró {now}',
   ],
+  'resilience.unconfirmed.chance': [
+    'it depends on where the fault interrupts a request, which no retest can repeat',
+    'il dépend de l’endroit où la panne interrompt une requête, ce qu’aucun nouveau test ne peut reproduire',
+    'depende del punto en que el fallo interrumpe una petición, y ninguna nueva prueba puede repetirlo',
+  ],
   'resilience.unconfirmed.hidden': [
     'another weak spot may hide it',
     'un autre point faible peut le masquer',
