@@ -57,7 +57,7 @@ export default defineConfig({
           ...native,
           include: ['{bench,containers,scripts,src}/**/*.test.ts'],
           exclude: [
-            '**/*.{docker,hosts,kubernetes,podman,process,resilience}.test.ts',
+            '**/*.{alone,docker,hosts,kubernetes,podman,process,resilience}.test.ts',
             'src/renderer/**',
             '**/node_modules/**',
           ],
@@ -66,6 +66,7 @@ export default defineConfig({
       // The window needs Vite for its JSX and its icons.
       { plugins: [icons()], test: { name: 'unit-window', ...unit, include: ['src/renderer/**/*.test.{ts,tsx}'] } },
       integration('process', sharedModules),
+      integration('alone'),
       integration('docker', sharedModules),
       integration('podman', { globalSetup: ['scripts/test/test-setup.ts'] }),
       integration('resilience'),

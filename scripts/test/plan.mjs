@@ -3,6 +3,7 @@ import { staticStages, unitStage } from './check.mjs';
 import { PODMAN_SOCKET } from './requirements.mjs';
 
 const processes = { name: 'process', vitest: 'process', workers: 3 };
+const alone = { name: 'alone', vitest: 'alone', workers: 1 };
 const docker = { name: 'docker', vitest: 'docker', workers: 3, needs: ['docker'] };
 const resilience = { name: 'resilience', vitest: 'resilience', workers: 5, needs: ['docker'] };
 const podman = { name: 'podman', vitest: 'podman', needs: ['podman'], env: { ORRERY_TEST_PODMAN: PODMAN_SOCKET } };
@@ -36,8 +37,9 @@ const ALL = [
   [[resilience], [resilienceEndToEnd, podman], staticStages.map(inBackground)],
   // An open window draws for as long as its test lasts. Beside the resilience tests, that is twice as long.
   [[browser, desktop, browserOnDocker], [processes, docker], [inBackground({ ...unitStage, workers: 1 })]],
-  // On an overloaded machine, a window for every page runs into its time limit, and pods do not become ready in time.
-  [[browserAlone, kubernetes]],
+  // On an overloaded machine, a cluster misses its latency limits, a window for every page runs into its time limit,
+  // and pods do not become ready in time.
+  [[alone, browserAlone, kubernetes]],
 ];
 
 /** What a run of each tier does not cover, for its summary. */

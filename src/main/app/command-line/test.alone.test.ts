@@ -64,7 +64,7 @@ test('the example scenarios meet their expectations', async () => {
     })),
   );
   const lines = (chosen: typeof judged) => chosen.map(({ line }) => line);
-  // An overloaded machine yields no valid latencies; every other expectation must still hold.
+  // A late generator can leave a figure undecided; every other expectation must still hold.
   expect(lines(judged.filter(({ verdict }) => verdict === 'fail'))).toEqual([]);
   const certain = judged.filter(({ expected }) => expected.kind !== 'figure');
   expect(lines(certain.filter(({ verdict }) => verdict !== 'pass'))).toEqual([]);
