@@ -6,6 +6,7 @@ import { isService } from '../edge.ts';
 import { callerTiming } from '../facts/caller-timing.ts';
 import { nameOf } from '../facts/calls.ts';
 import type { CheckFacts } from '../facts/check-facts.ts';
+import { haveClientsLeft, symptomOf } from '../facts/symptoms.ts';
 import { withCachedReads } from '../facts/variation.ts';
 import { message, type ResilienceMessage } from '../message.ts';
 import type { Cell, Conditions, Exposure, Weakness } from './cell.ts';
@@ -49,10 +50,19 @@ export function addEvidence(attempt: Attempt, evidence: Evidence): Attempt {
 
 type Outcome = { claim: Claim | null; result: Result };
 
+/** A caller without work looks as if it had not recovered, so lasting damage then needs a symptom. */
+function resultOf(claim: Claim, facts: CheckFacts): Result {
+  const [{ timeline, normal, edge, nowMs }, result] = [facts, claim.evaluate(facts)];
+  const isLasting = result.is === 'violated' && claim.needsRestart;
+  return isLasting && haveClientsLeft(timeline, normal, nowMs) && symptomOf(timeline, normal, edge.from, nowMs) === null
+    ? inconclusive(message('resilience.said.clients-left'), { isContrary: true })
+    : result;
+}
+
 function outcomesOf(facts: CheckFacts, claims = CLAIMS): Outcome[] {
   const outcomes = claims
     .filter(({ faults }) => faults.includes(facts.fault))
-    .map((claim) => ({ claim, result: claim.evaluate(facts) }));
+    .map((claim) => ({ claim, result: resultOf(claim, facts) }));
   const superseded = outcomes.flatMap(({ claim, result }) =>
     result.is === 'violated' ? (claim.supersedes ?? []) : [],
   );

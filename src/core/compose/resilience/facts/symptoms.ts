@@ -5,7 +5,7 @@ import type { TimeRange, Timeline } from '../recording/timeline.ts';
 import { elapsedMs, hasResponse, isFailedConnect, isInFlightAt, maxOf } from './calls.ts';
 import type { Normal } from './normal.ts';
 import { lateAfterMs } from './operations.ts';
-import { isRare } from './traffic-pattern.ts';
+import { intervalOf, isRare } from './traffic-pattern.ts';
 import { keyOfCall, type Usage } from './usage.ts';
 
 /** Traffic that ended longer ago says nothing about the present state. */
@@ -30,6 +30,22 @@ export function isStarting(timeline: Timeline, service: string, nowMs: number): 
   );
 }
 
+/**
+ * Whether the frequent requests that others than Orrery sent from outside have ended. A service that falls silent then
+ * may just have no work. Requests that fail or hang have not ended.
+ */
+export function haveClientsLeft(timeline: Timeline, normal: Normal, nowMs: number): boolean {
+  // Writes are sent only to a copy, which has no other clients. Their steps would look like one, and pause with them.
+  if (timeline.responses.hasWriters) return false;
+  const requestsIn = (range: TimeRange): Call[] =>
+    normal.usages
+      .flatMap((usage) => (usage.from === OUTSIDE ? timeline.calls(usage, range) : []))
+      .filter(({ own }) => own === undefined);
+  const startsMs = requestsIn(normal.range).map(({ startMs }) => startMs);
+  if (isRare({ intervalMs: intervalOf(startsMs, normal.range) })) return false;
+  return !requestsIn({ startMs: normal.range.endMs, endMs: nowMs }).some((one) => isInFlightAt(one, nowMs - RECENT_MS));
+}
+
 export function symptomOf(timeline: Timeline, normal: Normal, service: string, nowMs: number): RepairReason | null {
   if (timeline.staysDown(service)) return 'down';
   const range = { startMs: nowMs - OLDEST_MS, endMs: nowMs };
@@ -42,7 +58,7 @@ export function symptomOf(timeline: Timeline, normal: Normal, service: string, n
   if (regular.some((usage) => usage.to === service && areFailing(normal, arrived(usage), nowMs))) return 'requests';
   const isBroken = (usage: Usage): boolean =>
     areFailing(normal, timeline.calls(usage, range), nowMs) ||
-    (!isRare(usage.traffic) && hasStopped(timeline, usage, range));
+    (!isRare(usage.traffic) && hasStopped(timeline, usage, range) && !haveClientsLeft(timeline, normal, nowMs));
   return regular.some((usage) => usage.from === service && isBroken(usage)) ? 'calls' : null;
 }
 

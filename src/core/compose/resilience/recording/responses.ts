@@ -19,12 +19,14 @@ export class Responses {
   writeIntervalMs = 0;
   /** The last rejection by a rate limit. */
   limit: RateLimit | null = null;
+  hasWriters = false;
   readonly #byTrace = new Map<number | undefined, Read | Write>();
   readonly #requests = new Set<number>();
 
   add(event: RecordedEvent): void {
     if (event.type === 'paced') [this.gapMs, this.limit] = [event.gapMs, event.limit ?? this.limit];
     if (event.type === 'paced') this.writeIntervalMs = event.writeIntervalMs ?? this.writeIntervalMs;
+    if (event.type === 'writers') this.hasWriters = event.requests.length > 0;
     if (event.type !== 'read' && event.type !== 'write') return;
     this.#requests.add(event.own);
     if (event.trace !== undefined) this.#byTrace.set(event.trace, event);

@@ -8,6 +8,7 @@ import {
   downIn,
   exclusively,
   hasMoved,
+  lacksClients,
   repair,
   restore,
   settle,
@@ -26,7 +27,7 @@ type Ending = {
   unrepaired: string[] | undefined;
 };
 
-/** Restores the project, and returns whether it works as before; null if it is taken down anyway. */
+/** Restores the project, and returns whether it works as before; null if it is taken down anyway, or gets no requests. */
 export function* leave(run: Run, normal: Normal, ending: Ending): Procedure<boolean | null> {
   const { addresses, isTemporary, calmMs, unrepaired } = ending;
   [run.step, run.restarter] = ['restoring', null];
@@ -63,6 +64,11 @@ export function* leave(run: Run, normal: Normal, ending: Ending): Procedure<bool
   const names = [...new Set([...downIn(run, all), ...abnormal])].join(', ');
   if (moved().length > 0)
     run.record({ type: 'note', note: message('resilience.note.moved', { names: moved().join(', ') }) });
-  if (names !== '') run.record({ type: 'note', note: message('resilience.note.left-broken', { names }) });
-  return names === '';
+  if (names === '') return true;
+  const isUnknown = unrepaired === undefined && lacksClients(run, all);
+  run.record({
+    type: 'note',
+    note: message(`resilience.note.${isUnknown ? 'left-untested' : 'left-broken'}`, { names }),
+  });
+  return isUnknown ? null : false;
 }

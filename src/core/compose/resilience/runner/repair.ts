@@ -5,7 +5,7 @@ import { edgeText, HOST } from '../edge.ts';
 import { nameOf } from '../facts/calls.ts';
 import { recoveryOf } from '../facts/recovery.ts';
 import { isLoading, isSupplied, STALL_MS, stallOf, type Stall } from '../facts/stalls.ts';
-import { isStarting, STARTING_MS, symptomOf } from '../facts/symptoms.ts';
+import { haveClientsLeft, isStarting, STARTING_MS, symptomOf } from '../facts/symptoms.ts';
 import { mostJobCallsWithin, operationKey, type Usage } from '../facts/usage.ts';
 import { message, type ResilienceMessage } from '../message.ts';
 import type { RepairReason } from '../recording/events.ts';
@@ -144,6 +144,12 @@ function ailing(run: Run, services: Iterable<string>): Map<string, RepairReason>
   );
 }
 
+/** Whether nothing in the scope is seen to be broken, but the requests that would show it have ended. */
+export function lacksClients(run: Run, { services }: Scope): boolean {
+  const { normal } = run.assessment;
+  return normal !== null && haveClientsLeft(run.timeline, normal, run.nowMs) && ailing(run, services).size === 0;
+}
+
 /** Those of them that a restart may help: no store that answers, and no service that makes progress since `sinceMs`. */
 function restartable(run: Run, services: Iterable<string>, sinceMs: number): Map<string, RepairReason> {
   const isWorking = (service: string, reason: RepairReason): boolean =>
@@ -175,7 +181,7 @@ function deepestCallers(abnormal: readonly Usage[]): string[] {
 /**
  * Restarts what is down and the `broken` services, which a check has shown not to recover. Until traffic is normal, it
  * then restarts the callers of the `abnormal` connections, and then the rest of the scope, but never a service without
- * a symptom. `calmMs` is the end of the last fault. Returns the connections that stay broken.
+ * a symptom. `calmMs` is the end of the last fault. Returns the connections that stay broken, or that lack their clients.
  */
 export function* restore(
   run: Run,
@@ -211,7 +217,7 @@ export function* restore(
     abnormal = yield* settle(run, scope, run.nowMs);
   }
   const isBroken = ({ services }: Usage): boolean => restartable(run, services, calmMs).size > 0;
-  if (abnormal.length === 0 || abnormal.some(isBroken)) return abnormal;
+  if (abnormal.length === 0 || abnormal.some(isBroken) || lacksClients(run, scope)) return abnormal;
   if (broken.some((service) => stallSince(run, service, -Infinity))) return abnormal;
   const edges = [...new Set(abnormal.filter(({ from }) => from !== OUTSIDE).map(edgeText))].join(', ');
   if (edges !== '' && !run.assessment.notes.some(({ values }) => values?.['edges'] === edges))

@@ -18,7 +18,7 @@ import type { ResilienceProgress } from './progress.ts';
 import { RateLimitHandler } from './rate-limit.ts';
 import { prepareWrites } from './prepare-writes.ts';
 import { loggedOut, renewLogin } from './renew-login.ts';
-import { hasLostBlock } from './repair.ts';
+import { hasLostBlock, lacksClients } from './repair.ts';
 import { Run, type Procedure } from './run.ts';
 
 /** `interrupt`: the user stopped the run, or injected a fault of their own. */
@@ -271,6 +271,7 @@ export class Runner {
 
   #giveUp(job: Job, abnormal: readonly Usage[]): void {
     const counts = { ...this.#checks, done: this.#checks.done + checksIn(job) };
+    if (lacksClients(this.#run, job)) this.#halt ??= { end: 'stopped', note: message('resilience.note.clients-left') };
     // A failure of the application on the host is a finding, and only the user can restart it.
     this.#halt ??= job.services.has(HOST)
       ? { end: 'complete', note: message('resilience.note.host-down'), broken: [] }

@@ -108,8 +108,8 @@ export type Overload = {
 
 export type ProjectModel = {
   services: Record<string, ServiceModel>;
-  /** Requests from outside. */
-  requests: { to: string; command: string; everyMs: number }[];
+  /** Requests from outside. Orrery sends them, unless they come from another client. */
+  requests: { to: string; command: string; everyMs: number; isOtherClient?: boolean }[];
   overload?: Overload;
   responses?: ResponseModel;
   /** Set if the user has named the POST requests, so that the run starts and stops them. */

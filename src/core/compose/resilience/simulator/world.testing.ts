@@ -154,9 +154,10 @@ export class World {
 
   /** Sends one copy of a user's request. */
   *visit(own: number, cause = { id: this.count(OUTSIDE) }): Task {
-    const { to = '', command = '' } = this.#model.requests[own] ?? {};
+    const { to = '', command = '', isOtherClient } = this.#model.requests[own] ?? {};
     const step = { to, command, timeoutMs: 60_000 };
-    const sending = this.network.call(null, { from: OUTSIDE, step, socket: this.network.open(), cause, own });
+    const call = { from: OUTSIDE, step, socket: this.network.open(), cause, ...(!isOtherClient && { own }) };
+    const sending = this.network.call(null, call);
     yield* this.writers.includes(own) ? this.stores.write(own, cause, sending) : sending;
   }
 }

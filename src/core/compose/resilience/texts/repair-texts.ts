@@ -39,6 +39,16 @@ export const repairTexts = {
     'Le trafic sur {edges} n’était plus comme avant les pannes. Les services fonctionnaient toujours, Orrery n’en a donc redémarré aucun pour cela',
     'El tráfico en {edges} no era como antes de los fallos. Los servicios seguían funcionando, así que Orrery no reinició ninguno por ello',
   ],
+  'resilience.note.clients-left': [
+    'The requests that another client sent from outside stopped, so the run ended early. Such traffic must last for the whole run',
+    'Les requêtes qu’un autre client envoyait de l’extérieur ont cessé, le test a donc été écourté. Ce trafic doit durer pendant tout le test',
+    'Las peticiones que otro cliente enviaba desde fuera cesaron, así que la prueba terminó antes. Ese tráfico debe durar toda la prueba',
+  ],
+  'resilience.note.left-untested': [
+    'The requests from outside have stopped, so Orrery could not check that the project works as before: {names}',
+    'Les requêtes extérieures ont cessé, Orrery n’a donc pas pu vérifier que le projet fonctionne comme avant : {names}',
+    'Las peticiones externas han cesado, así que Orrery no pudo comprobar que el proyecto funciona como antes: {names}',
+  ],
   'resilience.suspicion.missing': [
     '{count} of {total} acknowledged {request} {count, plural, one {has} other {have}} not reached {places}; late writes get {time}',
     '{count} {request} acquittés sur {total} n’ont pas atteint {places} ; les écritures en retard disposent de {time}',

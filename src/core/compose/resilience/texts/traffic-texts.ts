@@ -14,6 +14,11 @@ export const trafficTexts = {
     'environ {count} messages de moins que d’habitude',
     'unos {count} mensajes menos de lo normal',
   ],
+  'resilience.said.clients-left': [
+    'the requests from outside stopped before it could be seen to recover',
+    'les requêtes extérieures ont cessé avant que son rétablissement soit visible',
+    'las peticiones externas cesaron antes de que se viera su recuperación',
+  ],
   'resilience.said.producers-idle': [
     'its producers sent nothing after the fault',
     'ses producteurs n’ont rien envoyé après la panne',
