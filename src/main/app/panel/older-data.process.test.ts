@@ -12,6 +12,7 @@ import type { Client } from '#contract/contract.ts';
 import { readRecording } from '#contract/recording.ts';
 import type { ClusterReport } from '../../shared/command-line/cluster-report.ts';
 import { withPanel } from '../../shared/command-line/panel-client.ts';
+import { pastEvents } from '../../shared/scenario/past-events.ts';
 
 const root = path.resolve(import.meta.dirname, '../../../..');
 /** Disjoint from the port pools of the application and of other tests. */
@@ -99,8 +100,8 @@ describe.each(olderArchives)('%s', (archive) => {
     });
 
     test('has the steps of external programs in its journal', async () => {
-      const pages = await ask((client) => client.call('journal.page', { beforeSeq: null, limit: 500 }));
-      expect(pages.some(({ body }) => body.type === 'external-steps')).toBe(true);
+      const events = await ask((client) => pastEvents(client, () => false));
+      expect(events.map(({ body }) => body.type)).toContain('external-steps');
     });
   });
 });

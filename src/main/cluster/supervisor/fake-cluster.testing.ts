@@ -46,7 +46,7 @@ export class FakeCluster {
   /** Whether a drain is refused (its monitor is busy). */
   refuseDrains = false;
   readonly #monitors = new Map<Monitor, FakeMonitor>();
-  readonly #lives = new Map<string, { role: Role; incarnation: number }>();
+  readonly #lives = new Map<string, { role: Role; incarnation: number; startedMs: number }>();
   readonly #beats: boolean;
   readonly #traffic: FakeTraffic;
   readonly #abort = new AbortController();
@@ -96,7 +96,7 @@ export class FakeCluster {
       return exit(127);
     }
     const incarnation = ++this.#incarnations;
-    const life = { role: spec.role, incarnation };
+    const life = { role: spec.role, incarnation, startedMs: Date.now() };
     this.#lives.set(spec.node, life);
     ended.addEventListener('abort', () => {
       if (this.#lives.get(spec.node) === life) this.#lives.delete(spec.node);
@@ -110,6 +110,8 @@ export class FakeCluster {
     const monitor = role === 'worker' ? 'master' : 'headnode';
     const fake = this.#monitors.get(monitor);
     if (fake === undefined || this.silent.has(node)) return;
+    const previous = fake.members.get(node);
+    if (previous?.health === 'ready' && previous.incarnation !== incarnation) this.#health(fake, monitor, node, 'dead');
     fake.members.set(node, { node, role, incarnation, health: 'ready', sinceMs: Date.now(), inFlight: 0 });
     this.say(monitor, { type: 'member-joined', node, role, incarnation });
     this.say(monitor, { type: 'member-ready', node, incarnation });
@@ -152,12 +154,14 @@ export class FakeCluster {
   }
 
   #control(monitor: Monitor, fake: FakeMonitor, url: string, text: string, response: ServerResponse): void {
-    const body = text === '' ? {} : (JSON.parse(text) as { node?: string; type?: string; payload?: string });
+    const body: { node?: string; type?: string; atMs?: number; payload?: string } = text === '' ? {} : JSON.parse(text);
     const node = body.node ?? '';
     if (url === '/control/engine-event') {
       this.controls.push(`${body.type} ${node}`);
       response.writeHead(204).end();
-      if (body.type === 'exited') this.#health(fake, monitor, node, 'dead');
+      // Like a real monitor, it ignores the late report of an earlier process's exit.
+      const isCurrent = (body.atMs ?? 0) >= (this.#lives.get(node)?.startedMs ?? 0);
+      if (body.type === 'exited' && isCurrent) this.#health(fake, monitor, node, 'dead');
     } else if (url === '/control/drain') {
       this.controls.push(`drain ${node}`);
       response.writeHead(this.refuseDrains ? 503 : 202).end();
