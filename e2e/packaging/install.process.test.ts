@@ -62,7 +62,7 @@ const environment = (node: NodeName): NodeJS.ProcessEnv => ({
   npm_config_cache: path.join(work, 'cache'),
   npm_config_prefix: prefix,
   npm_config_update_notifier: 'false',
-  ORRERY_PORTS: '44920-44999',
+  ORRERY_PORTS: '11720-11799',
 });
 
 /** Runs npm as the user, with that Node. */

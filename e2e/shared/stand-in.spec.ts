@@ -21,7 +21,7 @@ const test = base.extend<{ launch(change?: (preload: string) => string): Promise
       const home = path.join(folder, 'home');
       mkdirSync(home);
       const args = ['--engine', 'process', '--workers', '0', '--datanodes', '0'];
-      const env = { ...process.env, ORRERY_HOME: home, ORRERY_PORTS: '45900-45909' };
+      const env = { ...process.env, ORRERY_HOME: home, ORRERY_PORTS: '11800-11809' };
       const { application, child } = await startElectron('electron-stub', args, env, folder);
       const exited = new Promise<unknown>((resolve) => child.once('exit', resolve));
       ends.push(() => (child.kill('SIGTERM'), exited));

@@ -13,8 +13,8 @@ import { leftoversOf, NOTHING, removeAll, runningContainers } from './docker.ts'
 import { COMMAND, ENGINE, startElectron, startWeb, type HostKind, type Started } from './hosts.ts';
 
 const run = promisify(execFile);
-/** Avoids the application's default port pool, and the ports of parallel runs on the other engine. */
-const FIRST_PORT = ENGINE === 'docker' ? 43_000 : 44_000;
+/** Avoids ephemeral ports, which a connection may take during a node's restart, and the other engine's ports. */
+const FIRST_PORT = ENGINE === 'docker' ? 10_100 : 10_900;
 const PORTS_EACH = 10;
 const PANELS_MAX = 40;
 let started = 0;

@@ -12,7 +12,7 @@ const examples = path.join(root, 'examples/scenarios');
 /** Covers a worker failure, a headnode failure and a partition. The other scenarios run nightly. */
 const FILES = ['worker-dies.yaml', 'headnode-lost.yaml', 'partition-linearizable.yaml'];
 /** Disjoint from the port pools of the application, the end-to-end tests and the fault tests. */
-const PORTS = '49000-49019';
+const PORTS = '11880-11899';
 
 let home = '';
 const running = new Set<ChildProcess>();

@@ -16,7 +16,7 @@ import { pastEvents } from '../../shared/scenario/past-events.ts';
 
 const root = path.resolve(import.meta.dirname, '../../../..');
 /** Disjoint from the port pools of the application and of other tests. */
-const PORTS = '44900-44919';
+const PORTS = '11700-11719';
 const START_LIMIT_MS = 120_000;
 
 test('every released commit has an archive', () => {

@@ -21,7 +21,7 @@ let watch: ContainerEngine;
 
 const createEngine = () => new ProcessEngine({ home, bundlesFolder: programsFolder() });
 const openPanel = () =>
-  createPanel({ home, host: 'web', findEngine: () => Promise.resolve(createEngine()), ports: '42600-42640' });
+  createPanel({ home, host: 'web', findEngine: () => Promise.resolve(createEngine()), ports: '11820-11860' });
 
 beforeAll(async () => {
   home = await mkdtemp(path.join(os.tmpdir(), 'orrery-elastic-'));

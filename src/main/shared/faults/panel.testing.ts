@@ -17,8 +17,8 @@ import { shareCache } from '../engine/shared-cache.testing.ts';
 import { postJson } from '../system/node-http.ts';
 
 const COMMAND = path.resolve(import.meta.dirname, '../../../../scripts/orrery.mjs');
-/** Outside the port ranges of the application and the end-to-end tests. */
-const FIRST_PORT = 46_000;
+/** Above Linux's ephemeral ports, and outside the ranges of the application and the end-to-end tests. */
+const FIRST_PORT = 61_000;
 /** Ports reserved per test process: enough for two panels. */
 const PORTS_EACH = 8;
 /** Timeout for the cluster to become ready. Long, because the node image may have to be built first. */
