@@ -10,7 +10,7 @@ name=orrery-test-kubernetes
 programs=/opt/orrery-tests/kubernetes
 bin=$programs/bin
 net=10.234 # Machine N is .0.(10+N), its pods are .N.x, and services are .200.x.
-registry=127.0.0.1:11190 # Below the ephemeral range, where any outgoing connection may hold the port.
+registry=127.0.0.1:11990 # Below the ephemeral range, where any outgoing connection may hold the port.
 volumes_per_machine=60 # Each serves one claim only, because nothing recycles it.
 
 [ $# -ge 2 ] || { sed -n '2,7s/^# //p' "$0"; exit 2; }
