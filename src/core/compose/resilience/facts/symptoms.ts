@@ -36,7 +36,7 @@ export function isStarting(timeline: Timeline, service: string, nowMs: number): 
  */
 export function haveClientsLeft(timeline: Timeline, normal: Normal, nowMs: number): boolean {
   // Writes are sent only to a copy, which has no other clients. Their steps would look like one, and pause with them.
-  if (timeline.responses.hasWriters) return false;
+  if (timeline.responses.writers.length > 0) return false;
   const requestsIn = (range: TimeRange): Call[] =>
     normal.usages
       .flatMap((usage) => (usage.from === OUTSIDE ? timeline.calls(usage, range) : []))

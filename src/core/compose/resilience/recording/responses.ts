@@ -19,14 +19,17 @@ export class Responses {
   writeIntervalMs = 0;
   /** The last rejection by a rate limit. */
   limit: RateLimit | null = null;
-  hasWriters = false;
+  /** The indexes of the user's requests that write. */
+  writers: number[] = [];
+  /** Whether one of them needs preparing steps. */
+  hasSteps = false;
   readonly #byTrace = new Map<number | undefined, Read | Write>();
   readonly #requests = new Set<number>();
 
   add(event: RecordedEvent): void {
     if (event.type === 'paced') [this.gapMs, this.limit] = [event.gapMs, event.limit ?? this.limit];
     if (event.type === 'paced') this.writeIntervalMs = event.writeIntervalMs ?? this.writeIntervalMs;
-    if (event.type === 'writers') this.hasWriters = event.requests.length > 0;
+    if (event.type === 'writers') [this.writers, this.hasSteps] = [event.requests, event.hasSteps === true];
     if (event.type !== 'read' && event.type !== 'write') return;
     this.#requests.add(event.own);
     if (event.trace !== undefined) this.#byTrace.set(event.trace, event);

@@ -38,10 +38,6 @@ const RETENTION_MS = 60_000;
 
 export class Assessment {
   readonly timeline = new Timeline();
-  /** The indexes of the user's requests that write. */
-  writers: number[] = [];
-  /** Whether one of them needs preparing steps. */
-  hasSteps = false;
   project = '';
   startedAtMs = 0;
   faults: TrafficFault[] = [];
@@ -76,8 +72,7 @@ export class Assessment {
     if (event.type === 'began') {
       [this.project, this.startedAtMs, this.only] = [event.project, event.atMs, event.only];
       this.faults = event.faults.filter(isTrafficFault);
-    } else if (event.type === 'writers') [this.writers, this.hasSteps] = [event.requests, event.hasSteps === true];
-    else if (event.type === 'workload') this.workload = event;
+    } else if (event.type === 'workload') this.workload = event;
     else if (event.type === 'callers') this.callers = event.callers;
     else if (event.type === 'note') this.#note(event);
     else if (event.type === 'ended') this.ended = event;

@@ -36,7 +36,7 @@ export function* runJob(run: Run, job: Job, context: JobContext): Procedure<JobE
   const startMs = run.nowMs;
   if (job.writes) {
     yield* run.waitingFor(message('resilience.wait.responses'), prepareWrites(run));
-    yield* run.perform({ type: 'send-writes', requests: run.assessment.writers });
+    yield* run.perform({ type: 'send-writes', requests: run.timeline.responses.writers });
   }
   let abnormal = yield* restore(run, job, yield* settle(run, job, context.calmMs), context.calmMs);
   if (job.fault === 'refused') yield* awaitBacklog(run, job);

@@ -38,7 +38,7 @@ export function* leave(run: Run, normal: Normal, ending: Ending): Procedure<bool
   yield* awaitEffects(run);
   yield* run.perform({ type: 'heal', trial: null });
   if (isTemporary) return null;
-  const { writers } = run.assessment;
+  const { writers } = run.timeline.responses;
   if (writers.length > 0) yield* run.perform({ type: 'send-writes', requests: writers });
   const moved = (): string[] => [...addresses.keys()].filter((service) => hasMoved(run, addresses, service));
   // Both drop a job before its second restart, which would have restored the address.

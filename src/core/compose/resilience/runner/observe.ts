@@ -30,7 +30,7 @@ const callsIn = (timeline: Timeline, range: TimeRange): Call[] =>
 export function* observe(run: Run): Procedure {
   const { timeline } = run;
   let beganMs = run.nowMs;
-  run.start({ type: 'send-writes', requests: run.assessment.writers });
+  run.start({ type: 'send-writes', requests: run.timeline.responses.writers });
   for (; ; yield* run.wait(OBSERVED_MS / 4)) {
     beganMs = yield* awaitAccepted(run, beganMs, OBSERVED_MS);
     const recent = { startMs: run.nowMs - OBSERVED_MS, endMs: run.nowMs };

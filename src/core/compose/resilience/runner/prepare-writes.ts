@@ -7,7 +7,7 @@ const STOCK_MS = 45_000;
 const JOBS_MS = 1_000;
 
 export function* prepareWrites(run: Run): Procedure {
-  if (!run.assessment.hasSteps) return;
+  if (!run.timeline.responses.hasSteps) return;
   yield* run.perform({ type: 'send-writes', requests: [] });
   yield* run.perform({ type: 'prepare-writes', forMs: STOCK_MS });
   yield* run.wait(JOBS_MS);

@@ -63,7 +63,7 @@ export class RateLimitHandler {
     }
     yield* this.#abandon();
     // A limit on writes is seen to have ended only by sending them.
-    yield* run.perform({ type: 'send-writes', requests: run.assessment.writers });
+    yield* run.perform({ type: 'send-writes', requests: run.timeline.responses.writers });
     yield* this.#awaitEnd();
     if (this.exhaustion !== null && run.nowMs - startMs >= LASTING_MS) yield* this.#restartSuspects(jobs);
     this.#handled = responses.limit;

@@ -217,7 +217,7 @@ export class Runner {
   }
 
   #enqueue(normal: Normal, jobs: readonly Job[]): void {
-    this.#waiting = inOrder([...this.#waiting, ...withWrites(normal, this.assessment.writers, jobs)]);
+    this.#waiting = inOrder([...this.#waiting, ...withWrites(normal, this.#run.timeline.responses.writers, jobs)]);
   }
 
   #startJobs(normal: Normal): void {
