@@ -122,6 +122,17 @@ test('closing ends the run and waits for it; that is not a failure', async () =>
   expect(await until(() => true)).toMatchObject({ progress: null, report: null, failure: null });
 });
 
+test('a run that stops before its first verdict shows its report, unless the user stopped it', async () => {
+  const stopped: ResilienceReport = { ...REPORT, end: 'stopped', leftWorking: null };
+  const [byItself, byUser] = [keeperOf(), keeperOf()];
+  for (const { handlers } of [byItself, byUser]) await handlers['resilience.start'](START);
+  byItself.resolve(stopped);
+  expect((await byItself.until(({ progress }) => progress === null)).report).toMatchObject({ end: 'stopped' });
+  byUser.resolve(stopped);
+  await byUser.handlers['resilience.stop'](undefined);
+  expect((await byUser.until(({ progress }) => progress === null)).report).toBeNull();
+});
+
 test('a failed run publishes its error', async () => {
   const { handlers, until, reject } = keeperOf();
   await handlers['resilience.start'](START);

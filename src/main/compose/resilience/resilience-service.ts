@@ -178,8 +178,9 @@ export class ResilienceService {
       });
       if (start.reads?.length) result.notes.push(message('resilience.note.reads-untested'));
       run.report = withFixes(previous, copy === undefined ? result : onCopy(result));
-      // A run that was stopped before its first verdict does not change the last report.
-      const isKept = result.end !== 'stopped' || result.leftWorking === false || coverageOf(result).judged > 0;
+      // A run that the user stopped before its first verdict does not change the last report. Any other has its cause.
+      const isCancelled = result.end === 'stopped' && signal.aborted;
+      const isKept = !isCancelled || result.leftWorking === false || coverageOf(result).judged > 0;
       if (isKept && !isFurtherCopy(start)) {
         const report = mergeReports(previous, run.report);
         await this.#saved.add(run.report);
