@@ -100,8 +100,12 @@ test('a Compose project is opened, broken, healed and closed with nothing left b
     await page.getByText('Paste a request instead').click();
     const requests = page.getByRole('textbox', { name: 'Requests to repeat' });
     const stop = page.getByRole('main').getByRole('button', { name: 'Stop the test' });
+    const startedAt = () => docker('inspect', '--format', '{{.State.StartedAt}}', `${name}-web-1`);
+    const before = await startedAt();
+    writeFileSync(path.join(folder, 'web', 'app.js'), 'edited');
     await page.getByRole('button', { name: 'Run the test' }).click();
     await expect(page.getByText('Observing the project’s traffic')).toBeVisible();
+    expect(await startedAt(), 'a run in place applies no edits').toBe(before);
     await expect(page.getByRole('button', { name: 'Interrupt' })).toBeHidden();
     await stop.click();
     const link = page.getByRole('checkbox', { name: 'Shop GET web:8000/shop' });

@@ -199,16 +199,17 @@ export async function openHar(file: File | null): Promise<void> {
 export const closeHar = (): void => store.setState({ har: null });
 
 /**
- * Applies the user's edits, and starts a run with the user's requests. `retested` are the keys of the weak spots whose
- * fix it is to confirm.
+ * Starts a run with the user's requests. `retested` are the keys of the weak spots whose fix it is to confirm.
  */
 export async function startResilience(checks: Checks, retested: readonly string[] = []): Promise<void> {
+  // Applying edits recreates containers, which loses their data. On the project itself, only a retest asks for that.
+  const appliesEdits = checks.sandbox || hasCopy() || retested.length > 0;
   const start: InputOf<'resilience.start'> = {
     ...checks,
     requests: [],
     usesLearned: true,
     outside: 'ask',
-    update: clusterStore.getState().snapshot.project?.folder !== null,
+    update: appliesEdits && clusterStore.getState().snapshot.project?.folder !== null,
   };
   for (const name of Object.keys(PARSERS) as InputName[]) {
     const options = checkInput(name);
