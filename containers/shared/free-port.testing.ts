@@ -1,35 +1,42 @@
-import { mkdirSync, rmSync, statSync } from 'node:fs';
+/**
+ * Each test process owns a block of loopback ports. The blocks lie below the ephemeral range, where an outgoing
+ * connection could take the port of a restarting node.
+ */
+import { randomInt } from 'node:crypto';
+import { createSocket } from 'node:dgram';
+import { once } from 'node:events';
 import { createServer } from 'node:net';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
 
-/** Test ports lie below the ephemeral range, so that a restarting node finds its port still free. */
-const FROM = 12_000;
-const TO = 32_000;
-/** One lock folder per reserved port: tests run in several processes, and bind a port long after choosing it. */
-const RESERVATIONS = path.join(tmpdir(), 'orrery-test-ports');
-/** Reservations expire after this time, which exceeds any test run. */
-const RESERVATION_TTL_MS = 1_800_000;
+const BLOCKS = { from: 12_000, count: 50, size: 400 };
+const POOL_SIZE = 100;
 
-/** Returns an unused port that is reserved against other tests. */
-export async function freePort(): Promise<number> {
-  mkdirSync(RESERVATIONS, { recursive: true });
-  for (;;) {
-    const port = FROM + Math.floor(Math.random() * (TO - FROM));
-    if (reserve(path.join(RESERVATIONS, String(port))) && (await canListen(port))) return port;
+/** The lock is a UDP socket on the block's first port, so it ends with the process. */
+async function lockBlock(): Promise<number> {
+  const first = BLOCKS.from + randomInt(BLOCKS.count) * BLOCKS.size;
+  const lock = createSocket('udp4').bind({ port: first, address: '127.0.0.1', exclusive: true }).unref();
+  try {
+    await once(lock, 'listening');
+    return first;
+  } catch (error) {
+    lock.close();
+    if ((error as NodeJS.ErrnoException).code !== 'EADDRINUSE') throw error;
+    return lockBlock();
   }
 }
 
-function reserve(folder: string): boolean {
-  const reservedAtMs = statSync(folder, { throwIfNoEntry: false })?.mtimeMs;
-  if (reservedAtMs !== undefined && Date.now() - reservedAtMs > RESERVATION_TTL_MS)
-    rmSync(folder, { recursive: true, force: true });
-  try {
-    mkdirSync(folder);
-    return true;
-  } catch {
-    return false;
-  }
+const block = await lockBlock();
+
+/** The port pool of this process's panels. */
+export const POOL = { from: block + 1, to: block + POOL_SIZE };
+/** The same, as a value of ORRERY_PORTS. */
+export const POOL_PORTS = `${POOL.from}-${POOL.to}`;
+
+let issued = 0;
+
+/** Returns an unused port outside the pool. */
+export async function freePort(): Promise<number> {
+  const port = POOL.to + 1 + (issued++ % (BLOCKS.size - POOL_SIZE - 1));
+  return (await canListen(port)) ? port : freePort();
 }
 
 function canListen(port: number): Promise<boolean> {

@@ -1,14 +1,7 @@
 /** Connecting a user's own program, and how the cluster shows it. */
-import { lockCoursePorts } from '../../scripts/test/course-port-lock.ts';
 import { expect, test } from '../fixtures.ts';
 import { CoursesPage } from '../pages/courses-page.ts';
 import { expectAccessible } from '../support/accessible.ts';
-
-let releasePorts = (): void => undefined;
-test.beforeAll(async () => {
-  releasePorts = await lockCoursePorts();
-});
-test.afterAll(() => releasePorts());
 
 async function post(url: string, body: unknown): Promise<Response> {
   const headers = { 'Content-Type': 'application/json' };

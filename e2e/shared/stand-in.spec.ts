@@ -3,6 +3,7 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writ
 import os from 'node:os';
 import path from 'node:path';
 import { test as base, expect, type ElectronApplication } from '@playwright/test';
+import { POOL_PORTS } from '#containers/shared/free-port.testing.ts';
 import { startElectron } from '../support/hosts.ts';
 
 const ROOT = path.resolve(import.meta.dirname, '../..');
@@ -21,7 +22,7 @@ const test = base.extend<{ launch(change?: (preload: string) => string): Promise
       const home = path.join(folder, 'home');
       mkdirSync(home);
       const args = ['--engine', 'process', '--workers', '0', '--datanodes', '0'];
-      const env = { ...process.env, ORRERY_HOME: home, ORRERY_PORTS: '11800-11809' };
+      const env = { ...process.env, ORRERY_HOME: home, ORRERY_PORTS: POOL_PORTS };
       const { application, child } = await startElectron('electron-stub', args, env, folder);
       const exited = new Promise<unknown>((resolve) => child.once('exit', resolve));
       ends.push(() => (child.kill('SIGTERM'), exited));

@@ -7,17 +7,13 @@ import os from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { expect, type ElectronApplication, type Page } from '@playwright/test';
+import { POOL_PORTS } from '#containers/shared/free-port.testing.ts';
 import { createClusterFiles, isKept } from '#main/cluster/supervisor/cluster-files.ts';
 import { ProcessEngine } from '#main/cluster/process-engine/process-engine.ts';
 import { leftoversOf, NOTHING, removeAll, runningContainers } from './docker.ts';
 import { COMMAND, ENGINE, startElectron, startWeb, type HostKind, type Started } from './hosts.ts';
 
 const run = promisify(execFile);
-/** Avoids ephemeral ports, which a connection may take during a node's restart, and the other engine's ports. */
-const FIRST_PORT = ENGINE === 'docker' ? 10_100 : 10_900;
-const PORTS_EACH = 10;
-const PANELS_MAX = 40;
-let started = 0;
 
 export type PanelOptions = {
   /** The data folder of an earlier panel. If omitted, a new one is created. */
@@ -63,15 +59,8 @@ export class Panel {
 
   /** Resolves when the panel can be reached; the cluster is then still starting. */
   static async serve(host: HostKind, options: PanelOptions = {}): Promise<Panel> {
-    const first = FIRST_PORT + (host === 'web' ? 0 : PANELS_MAX * PORTS_EACH);
-    const from = first + (started++ % PANELS_MAX) * PORTS_EACH;
     const home = options.home ?? mkdtempSync(path.join(os.tmpdir(), 'orrery-journey-'));
-    const env = {
-      ...process.env,
-      ORRERY_HOME: home,
-      ORRERY_PORTS: `${from}-${from + PORTS_EACH - 1}`,
-      ...options.env,
-    };
+    const env = { ...process.env, ORRERY_HOME: home, ORRERY_PORTS: POOL_PORTS, ...options.env };
     const args = ['--engine', ENGINE, ...(options.args ?? [])];
     return new Panel(home, env, await (host === 'web' ? startWeb(args, env) : startElectron(host, args, env)));
   }

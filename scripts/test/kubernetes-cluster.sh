@@ -1,16 +1,15 @@
 #!/usr/bin/env bash
 # A real Kubernetes for the tests, which pulls no image. Each machine is a privileged Docker container that runs this
 # machine's programs, on a network with no way out. scripts/ci-setup.sh installs the programs.
-#   kubernetes-cluster.sh up FOLDER [MACHINES]   starts it, and writes FOLDER/kubeconfig and FOLDER/registry
-#   kubernetes-cluster.sh start FOLDER N         starts machine N (2 or more) again after `docker kill`
-#   kubernetes-cluster.sh down FOLDER            removes it
-# FOLDER/registry holds the address of a registry to which Docker can push and from which the machines can pull.
+#   kubernetes-cluster.sh up FOLDER PORT [MACHINES]   starts it, and writes FOLDER/kubeconfig and FOLDER/registry
+#   kubernetes-cluster.sh start FOLDER N              starts machine N (2 or more) again after `docker kill`
+#   kubernetes-cluster.sh down FOLDER                 removes it
+# FOLDER/registry holds the address of a registry on PORT, to which Docker can push and from which the machines can pull.
 set -euo pipefail
 name=orrery-test-kubernetes
 programs=/opt/orrery-tests/kubernetes
 bin=$programs/bin
 net=10.234 # Machine N is .0.(10+N), its pods are .N.x, and services are .200.x.
-registry=127.0.0.1:11990 # Below the ephemeral range, where any outgoing connection may hold the port.
 volumes_per_machine=60 # Each serves one claim only, because nothing recycles it.
 
 [ $# -ge 2 ] || { sed -n '2,7s/^# //p' "$0"; exit 2; }
@@ -76,8 +75,7 @@ END
 END
   printf '.:53 {\n bind %s\n kubernetes cluster.local {\n  kubeconfig %s test\n }\n}\n' "$(address 1)" "$KUBECONFIG" >Corefile
   # Docker and containerd accept plain HTTP on loopback only, so each of them gets a server for the same storage.
-  echo "{ version: 0.1, storage: { filesystem: { rootdirectory: /images } }, http: { addr: '$registry' } }" >registry.yaml
-  echo "$registry" >registry
+  echo "{ version: 0.1, storage: { filesystem: { rootdirectory: /images } }, http: { addr: '$(cat registry)' } }" >registry.yaml
 }
 
 # A machine holds many pods, so it gets more processor time than one container of another test.
@@ -151,7 +149,7 @@ up() {
   configure
   docker network create --internal --subnet $net.0.0/16 "$name"
   run registry --network host "$name:machine" sh -c 'exec docker-registry serve registry.yaml >registry.log 2>&1'
-  retry curl --fail --noproxy '*' "http://$registry/v2/"
+  retry curl --fail --noproxy '*' "http://$(cat registry)/v2/"
   for n in $machines; do create_machine "$n"; done
   start_control_plane
   for n in $machines; do join_machine "$n"; done
@@ -169,7 +167,8 @@ down() {
 
 case $1 in
 up)
-  seq -s ' ' "${3:-2}" >machines
+  echo "127.0.0.1:${3:?the registry needs a port}" >registry
+  seq -s ' ' "${4:-2}" >machines
   machines=$(cat machines)
   # A killed test run may have left its cluster.
   { down; up; } >/dev/null

@@ -5,14 +5,12 @@ import { connect } from 'node:net';
 import os from 'node:os';
 import path from 'node:path';
 import type { Readable } from 'node:stream';
-import { afterEach, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest';
-import { lockCoursePorts } from '#scripts/test/course-port-lock.ts';
+import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
 import type { ClusterReport } from './shared/command-line/cluster-report.ts';
 import { fakePorts, RunningCommand } from './app/command-line/command-line.testing.ts';
 
 const root = path.resolve(import.meta.dirname, '../..');
 let home = '';
-beforeAll(lockCoursePorts);
 beforeEach(() => {
   home = mkdtempSync(path.join(os.tmpdir(), 'orrery-headless-'));
 });

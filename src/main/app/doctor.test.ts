@@ -4,6 +4,7 @@ import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { freePort, POOL } from '#containers/shared/free-port.testing.ts';
 import { OrreryError } from '#protocol/errors.ts';
 import { initialDesired } from '#core/cluster/reconcile/desired.ts';
 import { findingInEnglish, summariseChecks, type CheckId } from '#core/shared/doctor/findings.ts';
@@ -14,11 +15,10 @@ import { startChecks, runPreflight, type DoctorOptions } from './doctor.ts';
 
 const home = mkdtempSync(path.join(tmpdir(), 'orrery-doctor-'));
 const files = createClusterFiles(home);
-/** The ports are below the ephemeral range, where any outgoing connection could take one. */
 const options = (change: Partial<DoctorOptions> = {}): DoctorOptions => ({
   home,
   files,
-  ports: { from: 27_310, to: 27_319 },
+  ports: POOL,
   ownPorts: [],
   ownCluster: null,
   // Most of these fake engines run no programs, so the test node never responds.
@@ -214,7 +214,8 @@ describe('the test node', () => {
     await engine.prepare(() => {});
     const proxy = createServer((_, response) => response.writeHead(502).end());
     onTestFinished(() => void proxy.close());
-    const ports = { from: 27_320, to: 27_320 };
+    const port = await freePort();
+    const ports = { from: port, to: port };
     const launch = engine.launch.bind(engine);
     engine.launch = async (spec) => {
       await once(proxy.listen(ports.to, '127.0.0.1'), 'listening');

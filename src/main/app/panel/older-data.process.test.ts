@@ -15,8 +15,6 @@ import { withPanel } from '../../shared/command-line/panel-client.ts';
 import { pastEvents } from '../../shared/scenario/past-events.ts';
 
 const root = path.resolve(import.meta.dirname, '../../../..');
-/** Disjoint from the port pools of the application and of other tests. */
-const PORTS = '11700-11719';
 const START_LIMIT_MS = 120_000;
 
 test('every released commit has an archive', () => {
@@ -53,7 +51,7 @@ describe.each(olderArchives)('%s', (archive) => {
     beforeAll(async () => {
       const args = ['up', '--engine', 'process', '--name', 'kept', '--workers', '2', '--datanodes', '3', '--json'];
       up = spawn(process.execPath, [path.join(root, 'scripts/orrery.mjs'), ...args], {
-        env: { ...process.env, ORRERY_HOME: home(), ORRERY_PORTS: PORTS },
+        env: { ...process.env, ORRERY_HOME: home() },
         stdio: ['ignore', 'pipe', 'inherit'],
       });
       const ended = once(up, 'exit').then(([code]) => Promise.reject(new Error(`it ended with ${code}`)));

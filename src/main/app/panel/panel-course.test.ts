@@ -1,12 +1,13 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { POOL } from '#containers/shared/free-port.testing.ts';
 import { completePlan } from '#core/shared/load/load-plan.ts';
 import { canBind } from '../../cluster/supervisor/port-pool.ts';
 import { readOldCourseLog } from './panel.ts';
-import { PanelBench, firstPort, snapshotOf, node, ready, start, until } from './panel.testing.ts';
+import { PanelBench, snapshotOf, node, ready, start, until } from './panel.testing.ts';
 
 /** Simulates ports in use. The real ports are fixed, and other tests on this machine may hold them. */
 const taken = new Set<number>();
-const isFree = (port: number) => (port < firstPort ? Promise.resolve(!taken.has(port)) : canBind(port));
+const isFree = (port: number) => (port < POOL.from ? Promise.resolve(!taken.has(port)) : canBind(port));
 
 let bench: PanelBench;
 
@@ -130,7 +131,7 @@ test('rejects a port change during startup, and applies it once the cluster is r
 });
 
 test("adding and removing course ports does not exhaust the panel's port range", async () => {
-  const panel = await bench.open(`${firstPort}-${firstPort + 2}`);
+  const panel = await bench.open(`${POOL.from}-${POOL.from + 2}`);
   // Another process may hold this course's port, so the master must not start listening.
   bench.fake.crashing.add('master');
   const set = (coursePorts: 'calculator'[]) => panel.handlers['cluster.course-ports']({ coursePorts });

@@ -2,23 +2,13 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { readdirSync } from 'node:fs';
 import { createServer } from 'node:net';
 import path from 'node:path';
+import { POOL } from '#containers/shared/free-port.testing.ts';
 import { OrreryError } from '#protocol/errors.ts';
 import { EMPTY_SNAPSHOT } from '#core/shared/state/cluster-snapshot.ts';
 import { withIntent } from '#core/cluster/reconcile/desired.ts';
 import { reduceAll } from '#core/shared/state/reducer.ts';
 import { createClusterFiles } from '../../cluster/supervisor/cluster-files.ts';
-import {
-  PanelBench,
-  bodies,
-  firstPort,
-  node,
-  past,
-  snapshotOf,
-  ready,
-  start,
-  stateIs,
-  until,
-} from './panel.testing.ts';
+import { PanelBench, bodies, node, past, snapshotOf, ready, start, stateIs, until } from './panel.testing.ts';
 
 let bench: PanelBench;
 
@@ -155,7 +145,7 @@ describe('a cluster', () => {
 
   test('picks another port if its port is taken just before launch', async () => {
     const panel = await bench.open();
-    bench.fake.engine.failLaunch('master', new OrreryError('port-taken', { port: firstPort }));
+    bench.fake.engine.failLaunch('master', new OrreryError('port-taken', { port: POOL.from }));
     await start(panel);
     const snapshot = await ready(panel);
     const endpoints = await bodies(panel, 'cluster-endpoints');

@@ -2,6 +2,7 @@
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { POOL_PORTS } from '#containers/shared/free-port.testing.ts';
 import { clusterOptions } from '#contract/contract.ts';
 import type { ClusterSnapshot, NodeSnapshot } from '#core/shared/state/cluster-snapshot.ts';
 import type { JournalBody, JournalEvent, NodeState } from '#core/shared/state/journal.ts';
@@ -19,8 +20,6 @@ const TIMINGS = {
   backoffMaxMs: 100,
   drainTimeoutMs: { worker: TEST_TIMEOUT_MS, datanode: TEST_TIMEOUT_MS },
 };
-/** Test files run in parallel, so each process gets its own port range, below the ephemeral ports. */
-export const firstPort = 12_000 + ((process.pid * 40) % 20_000);
 
 type BenchOptions = FakeClusterOptions & {
   /** The data folder. Defaults to a new folder. */
@@ -52,7 +51,7 @@ export class PanelBench {
     this.#isPortFree = isPortFree;
   }
 
-  async open(ports = `${firstPort}-${firstPort + 39}`): Promise<Panel> {
+  async open(ports = POOL_PORTS): Promise<Panel> {
     const findEngine = (choice: unknown) => {
       this.choices.add(choice);
       return Promise.resolve(this.fake.engine);

@@ -8,6 +8,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import os from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
+import { freePort } from '#containers/shared/free-port.testing.ts';
 import type { KubernetesTarget } from '#contract/kubernetes-schema.ts';
 
 const FOLDER = 'ORRERY_TEST_KUBERNETES';
@@ -24,7 +25,7 @@ export default async function setUp(): Promise<(() => Promise<void>) | undefined
     await clusterScript('down');
     await rm(folder, { recursive: true, force: true });
   };
-  await clusterScript('up').catch(async (error: unknown) => {
+  await clusterScript('up', String(await freePort())).catch(async (error: unknown) => {
     await tearDown();
     throw error;
   });
@@ -33,7 +34,8 @@ export default async function setUp(): Promise<(() => Promise<void>) | undefined
 
 const inFolder = (name: string): string => path.join(process.env[FOLDER] ?? '', name);
 
-const clusterScript = (command: 'up' | 'down'): Promise<unknown> => run('bash', [SCRIPT, command, inFolder('')]);
+const clusterScript = (command: 'up' | 'down', ...args: string[]): Promise<unknown> =>
+  run('bash', [SCRIPT, command, inFolder(''), ...args]);
 
 /** Runs kubectl as the administrator, and resolves to its output. */
 export async function kubectl(...args: string[]): Promise<string> {

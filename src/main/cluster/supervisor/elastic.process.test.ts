@@ -20,8 +20,7 @@ let panel: Panel;
 let watch: ContainerEngine;
 
 const createEngine = () => new ProcessEngine({ home, bundlesFolder: programsFolder() });
-const openPanel = () =>
-  createPanel({ home, host: 'web', findEngine: () => Promise.resolve(createEngine()), ports: '11820-11860' });
+const openPanel = () => createPanel({ home, host: 'web', findEngine: () => Promise.resolve(createEngine()) });
 
 beforeAll(async () => {
   home = await mkdtemp(path.join(os.tmpdir(), 'orrery-elastic-'));

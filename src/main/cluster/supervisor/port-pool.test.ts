@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
+import { POOL } from '#containers/shared/free-port.testing.ts';
 import { canBind, createPortPool, isSoonFree, portRange } from './port-pool.ts';
 
 const range = { from: 100, to: 102 };
@@ -49,12 +50,13 @@ test('waits for a port used by an outgoing connection, but not for a listening p
 });
 
 test('two panels that start at the same time get different ports', async () => {
-  const own = { from: 11_100, to: 11_109 };
-  const pools = [createPortPool(own), createPortPool(own)];
+  const pools = [createPortPool(POOL), createPortPool(POOL)];
+  onTestFinished(() => pools.forEach((pool) => pool.close()));
   const taken = await Promise.all([...pools, ...pools].map((pool) => pool.take()));
   expect(new Set(taken).size).toBe(4);
   for (const [index, port] of taken.entries()) pools[index % 2]?.give(port);
-  expect(await createPortPool(own).take()).toBe(Math.min(...taken));
+  pools.push(createPortPool(POOL));
+  expect(await pools[2]?.take()).toBe(Math.min(...taken));
 });
 
 test('parses ORRERY_PORTS, and rejects invalid ranges', () => {

@@ -7,7 +7,7 @@ import { FakeCluster } from '../../cluster/supervisor/fake-cluster.testing.ts';
 import { findEngine } from '../../app/find-engine.ts';
 import { shareCache } from '../../shared/engine/shared-cache.testing.ts';
 import { createPanel, type Panel } from '../../app/panel/panel.ts';
-import { firstPort, snapshotOf, ready, start, until } from '../../app/panel/panel.testing.ts';
+import { snapshotOf, ready, start, until } from '../../app/panel/panel.testing.ts';
 import { docker } from '../tap/tapped-project.testing.ts';
 
 const home = mkdtempSync(path.join(os.tmpdir(), 'orrery-opening-'));
@@ -23,7 +23,6 @@ beforeAll(async () => {
   panel = await createPanel({
     home: path.join(home, 'panel'),
     host: 'web',
-    ports: `${firstPort}-${firstPort + 39}`,
     findEngine: (choice) =>
       choice === 'docker' ? findEngine('docker', { home, bundlesFolder }) : Promise.resolve(own.engine),
   });

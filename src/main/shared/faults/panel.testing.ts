@@ -5,6 +5,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import type { Readable } from 'node:stream';
+import { POOL_PORTS } from '#containers/shared/free-port.testing.ts';
 import { faultResponse } from '#protocol/faults.ts';
 import type { Client } from '#contract/contract.ts';
 import { createClusterFiles } from '../../cluster/supervisor/cluster-files.ts';
@@ -17,10 +18,6 @@ import { shareCache } from '../engine/shared-cache.testing.ts';
 import { postJson } from '../system/node-http.ts';
 
 const COMMAND = path.resolve(import.meta.dirname, '../../../../scripts/orrery.mjs');
-/** Above Linux's ephemeral ports, and outside the ranges of the application and the end-to-end tests. */
-const FIRST_PORT = 61_000;
-/** Ports reserved per test process: enough for two panels. */
-const PORTS_EACH = 8;
 /** Timeout for the cluster to become ready. Long, because the node image may have to be built first. */
 const READY_LIMIT_MS = 300_000;
 
@@ -29,7 +26,6 @@ type Options = { engine: 'docker' | 'kubernetes' | 'process'; workers: number; d
 export class TestPanel {
   readonly home = mkdtempSync(path.join(os.tmpdir(), 'orrery-faults-'));
   readonly #options: Options;
-  readonly #ports: string;
   #child: ChildProcessByStdio<null, Readable, Readable> | null = null;
   #engine: ContainerEngine | null = null;
   #cluster: string | null = null;
@@ -37,15 +33,13 @@ export class TestPanel {
   constructor(options: Options) {
     this.#options = options;
     if (options.engine !== 'process') shareCache(this.home);
-    const from = FIRST_PORT + (process.pid % 250) * PORTS_EACH;
-    this.#ports = `${from}-${from + PORTS_EACH - 1}`;
   }
 
   /** Starts `orrery serve`, or restarts it after `kill`. Resolves when the cluster is ready. */
   async serve(): Promise<void> {
     const { engine, workers, datanodes } = this.#options;
     const args = ['serve', '--engine', engine, '--workers', String(workers), '--datanodes', String(datanodes)];
-    const env = { ...process.env, ORRERY_HOME: this.home, ORRERY_PORTS: this.#ports };
+    const env = { ...process.env, ORRERY_HOME: this.home, ORRERY_PORTS: POOL_PORTS };
     const child = spawn(process.execPath, [COMMAND, ...args], { env, stdio: ['ignore', 'pipe', 'pipe'] });
     this.#child = child;
     await new Promise<void>((resolve, reject) => {

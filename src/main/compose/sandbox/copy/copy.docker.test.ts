@@ -7,6 +7,7 @@ import type { AddressInfo } from 'node:net';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { freePort } from '#containers/shared/free-port.testing.ts';
 import { PROGRAM_POLL } from '#scripts/test/timeouts.ts';
 import type { Client } from '#contract/contract.ts';
 import { englishText } from '#core/compose/resilience/texts/texts.ts';
@@ -16,7 +17,7 @@ import { docker } from '../../tap/tapped-project.testing.ts';
 import { Layouts, PLACES } from './layouts.testing.ts';
 import { scriptEnvironment } from './gateway/script-environment.ts';
 
-const project = new Layouts(1);
+const project = new Layouts(await freePort());
 const { name, request } = project;
 
 async function openPanel(): Promise<Client> {

@@ -71,13 +71,12 @@ export class Layouts {
   readonly #port: number;
   #homes = 0;
 
-  /** `number` keeps the ports and subnets of concurrent test files apart. */
-  constructor(number: number) {
-    this.#port = 18_700 + number;
+  constructor(port: number) {
+    this.#port = port;
     for (const folder of ['folder', 'source']) mkdirSync(path.join(this.folder, folder), { recursive: true });
     this.write('source/app.mjs', APP);
     this.write('file.db', '');
-    this.write('compose.yaml', composeFile(this.name, this.#port, `10.213.${number}`));
+    this.write('compose.yaml', composeFile(this.name, this.#port, `10.213.${port % 251}`));
   }
 
   write(file: string, text: string): void {
