@@ -20,6 +20,7 @@ const BENCHES: Record<string, () => Promise<Bench>> = {
   peers: () => import('./peers.ts'),
   resilience: () => import('./resilience.ts'),
   'public-bugs': () => import('./public-bugs.ts'),
+  scenarios: () => import('./scenarios.ts'),
   runs: () => import('./runs.ts'),
   requests: () => import('./requests.ts'),
   trackers: () => import('./trackers.ts'),
