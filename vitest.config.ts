@@ -1,5 +1,4 @@
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
-import { LongestFirst } from './scripts/test/longest-first.ts';
 import { REQUIREMENTS } from './scripts/test/requirements.mjs';
 import { TEST_TIMEOUT_MS, WAIT_TIMEOUT_MS } from './scripts/test/timeouts.ts';
 import { icons } from './src/icons-plugin.ts';
@@ -28,6 +27,7 @@ function integration(name: string, options: ProjectOptions = {}): TestProjectInl
       include: [`**/*.${name}.test.ts`],
       exclude: ['**/node_modules/**'],
       globalSetup: GLOBAL_SETUP,
+      setupFiles: ['scripts/test/own-ports.ts'],
       ...options,
     },
   };
@@ -37,17 +37,16 @@ const unit = {
   ...timeouts,
   ...sharedModules,
   globalSetup: ['scripts/test/test-setup.ts'],
-  setupFiles: ['scripts/test/seed-properties.ts'],
+  setupFiles: ['scripts/test/own-ports.ts', 'scripts/test/seed-properties.ts'],
 };
 
 export default defineConfig({
   test: {
-    sequence: { sequencer: LongestFirst },
-    // scripts/test/tiers.mjs selects tests by these tags.
+    // scripts/test/suites.mjs selects tests by these tags.
     tags: [
       ...Object.entries(REQUIREMENTS).map(([name, { remedy }]) => ({ name, description: remedy })),
-      { name: 'slow', description: 'left to `npm run test:full`' },
-      { name: 'quick', description: 'an integration test that `npm test` runs' },
+      { name: 'slow', description: 'a unit test that `npm test` leaves to the gate' },
+      { name: 'quick', description: 'a process test that `npm test` runs' },
     ],
     projects: [
       {
@@ -57,7 +56,7 @@ export default defineConfig({
           ...native,
           include: ['{bench,containers,scripts,src}/**/*.test.ts'],
           exclude: [
-            '**/*.{alone,docker,hosts,kubernetes,podman,process,resilience}.test.ts',
+            '**/*.{alone,docker,gate,hosts,kubernetes,podman,process,resilience}.test.ts',
             'src/renderer/**',
             '**/node_modules/**',
           ],
@@ -69,6 +68,8 @@ export default defineConfig({
       integration('alone'),
       integration('docker', sharedModules),
       integration('podman', { globalSetup: ['scripts/test/test-setup.ts'] }),
+      // The resilience tests that every change must pass.
+      integration('gate'),
       integration('resilience'),
       integration('hosts'),
       integration('kubernetes', {

@@ -1,6 +1,12 @@
 #!/usr/bin/env bash
 # Makes a bare Debian machine ready for `npm run test:full`: Docker engine, Podman, Chromium, and the tools that tests call.
+# With --gate, it installs only what `npm test -- --gate` needs.
 set -euo pipefail
+case "$*" in
+'') is_full=true ;;
+--gate) is_full=false ;;
+*) echo 'usage: ci-setup.sh [--gate]' >&2; exit 2 ;;
+esac
 export DEBIAN_FRONTEND=noninteractive
 get() { apt-get install -y -qq --no-install-recommends -o Dpkg::Options::=--force-unsafe-io "$@" >/dev/null; }
 
@@ -34,10 +40,12 @@ from_conda_forge() {
 
 # These need nothing from apt, and download while it unpacks.
 {
-  for major in 18 20 22 24; do from_conda_forge "node-$major" "nodejs=$major"; done
   from_conda_forge mysql mysql-server
   from_conda_forge mongodb mongodb
-  from_conda_forge kubernetes kubernetes-{server,node,client}=1.34 etcd coredns
+  if $is_full; then
+    for major in 18 20 22 24; do from_conda_forge "node-$major" "nodejs=$major"; done
+    from_conda_forge kubernetes kubernetes-{server,node,client}=1.34 etcd coredns
+  fi
 } &
 conda_packages=$!
 
@@ -52,8 +60,10 @@ get_needed() {
 
 command -v dockerd >/dev/null || newer_docker || need+=(docker.io iptables)
 command -v ip >/dev/null || need+=(iproute2)
-command -v mmdebstrap >/dev/null || need+=(mmdebstrap)
-[ -f /usr/share/keyrings/debian-archive-keyring.gpg ] || need+=(debian-archive-keyring)
+if $is_full; then
+  command -v mmdebstrap >/dev/null || need+=(mmdebstrap)
+  [ -f /usr/share/keyrings/debian-archive-keyring.gpg ] || need+=(debian-archive-keyring)
+fi
 get_needed
 
 # dockerd waits for the process named in its pid file, and a killed daemon's pid may have been reused.
@@ -79,6 +89,22 @@ if [ -w /sys/fs/cgroup/cpu ] && [ ! -d /run/systemd/system ]; then
 fi
 docker info --format 'Docker {{.ServerVersion}}, {{.Driver}}, {{.NCPU}} CPUs'
 
+# The headless shell costs half as much as a whole browser; Ubuntu has no such package, but its runners have Chrome.
+[ -x /usr/bin/chromium-headless-shell ] || [ -x /usr/bin/google-chrome ] || need+=(chromium-headless-shell)
+[ -x /bin/busybox ] || need+=(busybox-static)
+docker compose version >/dev/null 2>&1 || command -v docker-compose >/dev/null || need+=(docker-compose)
+command -v ps >/dev/null || need+=(procps)
+command -v curl >/dev/null || need+=(curl)
+command -v jq >/dev/null || need+=(jq)
+command -v openssl >/dev/null || need+=(openssl)
+command -v initdb >/dev/null || compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || need+=(postgresql)
+command -v redis-server >/dev/null || need+=(redis-server)
+if ! $is_full; then
+  get_needed
+  wait "$conda_packages"
+  exit
+fi
+
 # The image and the other packages each keep one core busy, so they are installed side by side.
 # A failure here must not stop the other tests: those that need the image are then reported as skipped.
 bash "$(dirname "$0")/../e2e/compose/real-apps/build-image.sh" || echo 'could not build the image of the real applications' >&2 &
@@ -86,24 +112,14 @@ image_build=$!
 
 command -v podman >/dev/null || need+=(podman)
 [ -x /usr/lib/podman/netavark ] || need+=(netavark aardvark-dns)
-# The headless shell costs half as much as a whole browser; Ubuntu has no such package, but its runners have Chrome.
-[ -x /usr/bin/chromium-headless-shell ] || [ -x /usr/bin/google-chrome ] || need+=(chromium-headless-shell)
-[ -x /bin/busybox ] || need+=(busybox-static)
-docker compose version >/dev/null 2>&1 || command -v docker-compose >/dev/null || need+=(docker-compose)
-command -v ps >/dev/null || need+=(procps)
 command -v strace >/dev/null || need+=(strace)
-command -v curl >/dev/null || need+=(curl)
-command -v jq >/dev/null || need+=(jq)
-command -v initdb >/dev/null || compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || need+=(postgresql)
 command -v etcd >/dev/null || need+=(etcd-server)
-command -v redis-server >/dev/null || need+=(redis-server)
 /usr/bin/python3 -c 'import flask, gunicorn, psycopg2, redis, requests' 2>/dev/null ||
   need+=(python3-flask python3-gunicorn python3-psycopg2 python3-redis python3-requests)
 command -v lintian >/dev/null || need+=(lintian)
 command -v makensis >/dev/null || need+=(nsis)
 command -v fakeroot >/dev/null || need+=(fakeroot)
 command -v dpkg-deb >/dev/null || need+=(dpkg-dev)
-command -v openssl >/dev/null || need+=(openssl)
 [ -x /usr/lib/cni/bridge ] || need+=(containernetworking-plugins)
 command -v docker-registry >/dev/null || { need+=(docker-registry); is_registry_new=1; }
 get_needed

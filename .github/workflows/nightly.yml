@@ -1,4 +1,4 @@
-# What takes long: many seeds, real clusters under faults for minutes, several Docker hosts, every ready-made scenario.
+# What takes long: all tests, many seeds, real clusters under faults for minutes, several Docker hosts, every ready-made scenario.
 # A search that fails prints its seed.
 name: nightly
 
@@ -11,6 +11,10 @@ permissions:
   contents: read
 
 jobs:
+  test:
+    uses: ./.github/workflows/ci.yml
+    with: { full: true }
+
   long:
     strategy:
       fail-fast: false
@@ -25,7 +29,7 @@ jobs:
           - npx vitest run --project hosts
           - ORRERY_TEST_NPM=10 npx vitest run --project process packaging/install
           - ORRERY_TEST_NPM=11 npx vitest run --project process packaging/install
-          - npm run orrery -- test examples/scenarios/*.yaml --engine process
+          - npm run bench -- scenarios
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     steps:

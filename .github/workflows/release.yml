@@ -151,6 +151,7 @@ jobs:
   test:
     if: github.event_name != 'pull_request'
     uses: ./.github/workflows/ci.yml
+    with: { full: true }
 
   # The end-to-end tests in the real Electron. They stop the application with SIGTERM, which Windows does not have.
   electron:

@@ -7,7 +7,7 @@ import { ENGINE } from '../support/hosts.ts';
 const CLOCK = /\d\d:\d\d:\d\d/;
 
 for (const role of ['worker', 'datanode'] as const) {
-  test(`a spawned ${role} starts, is killed with cause and time, comes back with its name, and is removed`, async ({
+  test(`a spawned ${role} starts, is killed with cause and time, comes back with its name, and is removed @quick`, async ({
     window,
     shared: { panel, report },
   }) => {

@@ -6,7 +6,7 @@ import { ENGINE } from '../support/hosts.ts';
 import { WeatherPage } from '../pages/weather-page.ts';
 import { expectAccessible } from '../support/accessible.ts';
 
-test('a worker looks up a city, datanodes store it, and the window shows the trace', async ({
+test('a worker looks up a city, datanodes store it, and the window shows the trace @quick', async ({
   window,
   shared: { api },
 }) => {

@@ -23,7 +23,7 @@ services:
         : url === "/shop" ? answer.end(await ask()) : answer.writeHead(404).end()).listen(8000)']
 `;
 
-test('a Compose project is opened, broken, healed and closed with nothing left behind @docker @quick', async ({
+test('a Compose project is opened, broken, healed and closed with nothing left behind @docker @gate', async ({
   own,
   openWindow,
 }) => {

@@ -1,13 +1,14 @@
 /** Testing the writes of a project on a copy, from the start page to the fix. */
 import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { freePort } from '#containers/shared/free-port.testing.ts';
 import { LONG_TEST_TIMEOUT_MS, TEST_TIMEOUT_MS } from '../../scripts/test/timeouts.ts';
 import { expect, test } from '../fixtures.ts';
 import { docker } from '../support/docker.ts';
 import { download } from '../support/download.ts';
 import { writeOrdersExample } from '../support/orders-example.ts';
 
-test('a double payment is found on a copy, and fixed @docker @postgres @curl @jq @resilience', async ({
+test('a double payment is found on a copy, and fixed @docker @postgres @curl @jq @resilience @gate', async ({
   own,
   openWindow,
 }) => {
@@ -107,9 +108,10 @@ test('a double payment is found on a copy, and fixed @docker @postgres @curl @jq
 
 test('an application on the host is tested from the window @docker @resilience', async ({ own, openWindow }) => {
   test.setTimeout(LONG_TEST_TIMEOUT_MS);
-  const [port, folder] = [18_764, path.join(own.home, path.basename(own.home).toLowerCase())];
+  const [port, mailPort] = [await freePort(), await freePort()];
+  const folder = path.join(own.home, path.basename(own.home).toLowerCase());
   cpSync(path.join(import.meta.dirname, 'weak-projects/pantry'), folder, { recursive: true });
-  writeFileSync(path.join(folder, '.env'), `API_PORT=${port}\nMAIL_PORT=${port + 1}\n`);
+  writeFileSync(path.join(folder, '.env'), `API_PORT=${port}\nMAIL_PORT=${mailPort}\n`);
   const panel = await own.serve({ args: ['--workers', '0', '--datanodes', '0'] });
   await panel.ready;
   const window = await openWindow(panel);
@@ -124,7 +126,7 @@ test('an application on the host is tested from the window @docker @resilience',
   await page.keyboard.press('Enter');
 
   await page.getByText('The application runs on this machine').click();
-  await page.getByLabel('Commands').fill(`MAIL_URL=http://127.0.0.1:${port + 1} "${process.execPath}" api.mjs`);
+  await page.getByLabel('Commands').fill(`MAIL_URL=http://127.0.0.1:${mailPort} "${process.execPath}" api.mjs`);
   await expect(button('Start the sandbox'), 'without a port').toBeDisabled();
   await page.getByLabel('Port of the server').fill(String(port));
   await button('Start the sandbox').click();

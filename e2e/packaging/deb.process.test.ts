@@ -1,6 +1,5 @@
 /**
  * Builds the .deb with a stub for Electron and checks its contents, desktop entry, permissions, fuses and removal scripts.
- * @module-tag slow
  * @module-tag debian-packages
  */
 import { execFile } from 'node:child_process';

@@ -1,6 +1,5 @@
 /**
  * The README's first command in a fresh clone, under each supported Node with the npm that comes with it.
- * @module-tag slow
  * @module-tag registry
  * @module-tag stock-node
  */

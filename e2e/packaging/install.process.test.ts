@@ -2,7 +2,6 @@
  * Installs Orrery in each way that npm offers, as an ordinary user, and runs a cluster and a network fault. Node 24 has the
  * newest npm, or the version in `ORRERY_TEST_NPM`. Node 20 has its own.
  * @module-tag docker
- * @module-tag slow
  * @module-tag registry
  * @module-tag stock-node
  */
@@ -26,6 +25,7 @@ import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { POOL_PORTS } from '#containers/shared/free-port.testing.ts';
 import { build } from '../../scripts/launcher/build.mjs';
 import { addPackages } from '../../scripts/launcher/install.mjs';
 import { LONG_TEST_TIMEOUT_MS } from '../../scripts/test/timeouts.ts';
@@ -62,7 +62,7 @@ const environment = (node: NodeName): NodeJS.ProcessEnv => ({
   npm_config_cache: path.join(work, 'cache'),
   npm_config_prefix: prefix,
   npm_config_update_notifier: 'false',
-  ORRERY_PORTS: '11720-11799',
+  ORRERY_PORTS: POOL_PORTS,
 });
 
 /** Runs npm as the user, with that Node. */

@@ -78,7 +78,7 @@ async function loadAndKill(window: OrreryWindow): Promise<void> {
   ).toBeVisible();
 }
 
-test("the guide's weak spot is found, fixed and retested as printed @docker @resilience @slow", async ({ own }) => {
+test("the guide's weak spot is found, fixed and retested as printed @docker @resilience", async ({ own }) => {
   test.setTimeout(STAGE_TIMEOUT_MS);
   const guide = readFileSync(path.join(ROOT, 'docs/resilience-direct.md'), 'utf8');
   const example = /^## An example\r?\n([^]*?)^## /m.exec(guide)?.[1] ?? '';
@@ -115,7 +115,7 @@ test("the guide's weak spot is found, fixed and retested as printed @docker @res
   }
 });
 
-test("the README's things to try work in order @docker @slow", async ({ own, openWindow }) => {
+test("the README's things to try work in order @docker", async ({ own, openWindow }) => {
   test.setTimeout(STAGE_TIMEOUT_MS);
   expect(STEPS).toHaveLength(3);
   // Use a unique project name, so that the test does not affect a shop that the developer is running.

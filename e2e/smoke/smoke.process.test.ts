@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 const smoke = (...args: string[]) =>
   promisify(execFile)(process.execPath, [path.join(import.meta.dirname, 'smoke.ts'), ...args]);
 
-test('the smoke test passes in a clone', { tags: ['slow'] }, async () => {
+test('the smoke test passes in a clone', async () => {
   expect((await smoke()).stdout).toMatch(/ok +read the record\nok +quit\n$/);
 });
 

@@ -16,11 +16,11 @@ export const staticStages = [
   { name: 'tidy', run: tool('node', ['scripts/test/tidy.ts']) },
   { name: 'docs', run: tool('node', ['scripts/generate/docs.ts', '--check']) },
 ];
-export const unitStage = { name: 'unit', vitest: 'unit', workers: 3 };
+export const unitStage = { name: 'unit', vitest: ['unit', 'unit-window'], workers: 3 };
 
 if (import.meta.filename === process.argv[1]) process.exitCode = await check();
 
-/** Runs the unit tests that reach a change since the last commit at which they passed; `npm run test:full` runs all. */
+/** Runs the unit tests that reach a change since the last commit at which they passed; the gate runs all. */
 async function check() {
   const passedAt = path.join(root, 'node_modules', '.cache', 'orrery', 'unit-passed-at');
   const since = changedOnlySources(passedAt);

@@ -1,7 +1,8 @@
 // Runs named stages in parallel tracks and prints a summary.
+import { writeFileSync } from 'node:fs';
 import { cpus, loadavg } from 'node:os';
-import { runPlaywright, runVitest } from './runners.mjs';
-import { describeStage, summarize } from './summary.mjs';
+import { newReport, runPlaywright, runVitest } from './runners.mjs';
+import { describeStage, fileDurations, summarize } from './summary.mjs';
 import { executeQuietly, printLine } from './tools.mjs';
 
 export { execute } from './tools.mjs';
@@ -53,6 +54,7 @@ export async function runStages(phases, notRun = []) {
     for (const stage of stages) results.push(await runStage(stage));
   };
   for (const tracks of phases) await Promise.all(tracks.map(runTrack));
+  writeFileSync(newReport('durations'), JSON.stringify(fileDurations(results), null, 2));
   const { text, failed } = summarize(results, { seconds: process.uptime(), isCi: Boolean(process.env.CI), notRun });
   process.stdout.write(`\n${text}\n`);
   return failed === 0 ? 0 : 1;

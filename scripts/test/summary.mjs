@@ -7,7 +7,7 @@ import { REQUIREMENTS } from './requirements.mjs';
  * @typedef {Profile & { name: string, passed: number, failures: string[], skipped: Skip[] }} StageResult
  */
 
-const SLOWEST = { files: 10, secondsMin: 5 };
+const SLOWEST_FILES = 10;
 
 const timed = (name, seconds) => `${name.padEnd(12)} ${seconds.toFixed(1).padStart(6)} s`;
 const counts = (passed, failed, skipped) =>
@@ -19,13 +19,23 @@ export function describeStage({ name, seconds, busy, peakLoad, passed, failures,
   return `${timed(name, seconds)}   ${counts(passed, failures.length, skipped.length).padEnd(22)} ${machine}`;
 }
 
-function describeSlowest({ name, durations }) {
-  return [...Map.groupBy(durations, ({ file }) => file)]
-    .map(([file, parts]) => ({ file, seconds: parts.reduce((sum, part) => sum + part.seconds, 0) }))
-    .filter(({ seconds }) => seconds >= SLOWEST.secondsMin)
-    .toSorted((a, b) => b.seconds - a.seconds)
-    .slice(0, SLOWEST.files)
-    .map(({ file, seconds }) => `${timed(name, seconds)}   ${file}`);
+/** Each file's duration in each stage, slowest first. Playwright reports a part for each test. */
+export function fileDurations(results) {
+  return results
+    .flatMap(({ name: stage, durations }) =>
+      [...Map.groupBy(durations, ({ file }) => file)].map(([file, parts]) => ({
+        stage,
+        file,
+        seconds: parts.reduce((sum, part) => sum + part.seconds, 0),
+      })),
+    )
+    .toSorted((a, b) => b.seconds - a.seconds);
+}
+
+function describeSlowest(results) {
+  const slowest = fileDurations(results).slice(0, SLOWEST_FILES);
+  const lines = slowest.map(({ stage, file, seconds }) => `${timed(stage, seconds)}   ${file}`);
+  return lines.length === 0 ? [] : ['slowest files:', ...lines];
 }
 
 /**
@@ -37,9 +47,10 @@ export function summarize(results, { seconds, isCi, notRun = [] }) {
   const passed = results.reduce((total, result) => total + result.passed, 0);
   const failures = results.flatMap((result) => result.failures);
   const skipped = results.flatMap((result) => result.skipped);
+  if (passed + failures.length + skipped.length === 0) failures.push('no test was found');
   const failed = failures.length + (isCi ? skipped.length : 0);
   const sections = [
-    results.flatMap(describeSlowest),
+    describeSlowest(results),
     notRun.map((what) => `not run: ${what}`),
     describeSkipped(skipped),
     failures.map((name) => `failed: ${name}`),

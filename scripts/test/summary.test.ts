@@ -11,13 +11,28 @@ test('the last line has the totals, and failures are named', () => {
   expect(text).toMatch(/^failed: a\.test\.ts › adds\n[^]*\n6 passed, 1 failed$/);
 });
 
-test('the slowest files of a stage are listed, each with the sum of its parts', () => {
-  const durations = Object.entries({ a: [6], b: [4, 4], c: [1] }).flatMap(([file, parts]) =>
-    parts.map((seconds) => ({ file, seconds })),
+test('the ten slowest files of all stages are listed, each with the sum of its parts', () => {
+  const parts = [4, 4].map((seconds) => ({ file: 'split', seconds }));
+  const durations = Array.from({ length: 12 }, (_, index) => ({ file: `file-${index}`, seconds: index + 0.5 }));
+  const { text } = summarize(
+    [
+      { ...stage, durations },
+      { ...stage, name: 'e2e', durations: parts },
+    ],
+    run,
   );
-  expect(summarize([{ ...stage, durations }], run).text).toMatch(
-    /^unit +8\.0 s +b\nunit +6\.0 s +a\n\nunit +2\.0 s .* CPU 50 %, load up to 3\.0\n/,
-  );
+  const lines = text.split('\n\n', 1).join().split('\n');
+  expect([lines.length, lines[1], lines[5], lines[10]]).toEqual([
+    11,
+    expect.stringMatching(/^unit +11\.5 s +file-11$/),
+    expect.stringMatching(/^e2e +8\.0 s +split$/),
+    expect.stringMatching(/^unit +3\.5 s +file-3$/),
+  ]);
+  expect(text).toMatch(/\n\nunit +2\.0 s .* CPU 50 %, load up to 3\.0\n/);
+});
+
+test('a run without any test fails', () => {
+  expect(summarize([{ ...stage, passed: 0 }], run).failed).toBe(1);
 });
 
 test('skipped tests are named with what they need, and fail a CI run', () => {

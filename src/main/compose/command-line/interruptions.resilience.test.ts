@@ -1,11 +1,12 @@
 /** Whenever and however a run ends, the smoke test has ended before the original is back, with all that it had in memory. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { freePort } from '#containers/shared/free-port.testing.ts';
 import { PROGRAM_POLL } from '#scripts/test/timeouts.ts';
 import { RUN_LIMIT_MS } from '../resilience/weak-project.testing.ts';
-import { Notebook } from './notebook.testing.ts';
+import { Notebook, SMOKE_TEST_RUNS } from './notebook.testing.ts';
 
-const SLOW = { tags: ['slow'], timeout: RUN_LIMIT_MS };
-const project = new Notebook(1);
+const SLOW = { timeout: RUN_LIMIT_MS };
+const project = new Notebook(await freePort());
 
 beforeAll(() => project.start(), RUN_LIMIT_MS);
 afterAll(() => project.remove(), RUN_LIMIT_MS);
@@ -14,7 +15,6 @@ afterAll(() => project.remove(), RUN_LIMIT_MS);
 const STAGES = {
   'the original is read': /^(?:pausing|copying|resuming)/m,
   'the copy starts': /Start|^waiting until/m,
-  'the smoke test runs': /^ +POST web:8000/m,
   'a fault is injected': /^1 of \d+ +refused/m,
   'the copy is deleted': /^deleting the copy/m,
 };
@@ -22,22 +22,18 @@ const CASES = (['SIGINT', 'SIGHUP', 'SIGKILL'] as const).flatMap((signal) =>
   Object.entries(STAGES).map(([stage, line]) => [signal, stage, line] as const),
 );
 
-test.for(CASES)('%s while %s', SLOW, async ([signal, stage, line]) => {
-  // A command that fails without a request leads straight to the deletion.
-  const command = {
-    'the smoke test runs': `${project.smoke} endless`,
-    'the copy is deleted': 'exit 1',
-  }[stage];
-  const workload = command === undefined ? ['--request', 'GET web:8000/notes'] : ['--learn-from', command];
-  const { child, until, ended } = project.run(...workload, '--faults', 'refused');
-  await until(line);
-  child.kill(signal);
-  expect((await ended).code).toBe(signal === 'SIGKILL' ? null : 3);
-  await project.expectUntouched();
-});
+// A command that fails without a request leads straight to the deletion.
+test.for(CASES)('%s while %s', SLOW, ([signal, stage, line]) =>
+  project.expectHarmless(signal, line, stage === 'the copy is deleted' ? 'exit 1' : undefined),
+);
 
-describe('on two copies', () => {
-  const saved = new Notebook(3);
+// The gate sends the other two signals at this stage.
+test('SIGHUP while the smoke test runs', SLOW, () =>
+  project.expectHarmless('SIGHUP', SMOKE_TEST_RUNS, `${project.smoke} endless`),
+);
+
+describe('on two copies', async () => {
+  const saved = new Notebook(await freePort());
   beforeAll(() => saved.start('with-backup.yaml'), RUN_LIMIT_MS);
   afterAll(() => saved.remove(), RUN_LIMIT_MS);
 
@@ -55,7 +51,7 @@ describe('on two copies', () => {
 
 test('another client ends the run by name, and loses no acknowledged write', SLOW, async () => {
   const { until, ended } = project.run('--learn-from', `${project.smoke} endless`);
-  await until(STAGES['the smoke test runs']);
+  await until(SMOKE_TEST_RUNS);
   expect(await project.send('POST', '?text=mine')).toBe('down');
   const { code, err } = await ended;
   expect([code, err]).toEqual([

@@ -14,6 +14,9 @@ import { docker } from '../tap/tapped-project.testing.ts';
 
 const ROOT = path.resolve(import.meta.dirname, '../../../..');
 
+/** A line that the command prints while the smoke test runs. */
+export const SMOKE_TEST_RUNS = /^ +POST web:8000/m;
+
 export class Notebook {
   readonly root = mkdtempSync(path.join(os.tmpdir(), 'orrery-notebook-'));
   readonly name = path.basename(this.root).toLowerCase();
@@ -23,9 +26,8 @@ export class Notebook {
   readonly #home = path.join(this.root, 'home');
   #before = '';
 
-  /** `number` keeps the ports of concurrent test files apart. */
-  constructor(number: number) {
-    this.port = 18_720 + number;
+  constructor(port: number) {
+    this.port = port;
     this.smoke = `"${process.execPath}" "${path.join(this.folder, 'smoke.mjs')}" ${this.port}`;
   }
 
@@ -73,6 +75,16 @@ export class Notebook {
         if (!Array.isArray(await Promise.race([once(child.stderr, 'data'), ended]))) throw new Error(output.err);
     }
     return { child, ended, until };
+  }
+
+  /** Sends `signal` to a run once it has printed `line`. Without a smoke test's `command`, the run sends one read. */
+  async expectHarmless(signal: NodeJS.Signals, line: RegExp, command?: string): Promise<void> {
+    const workload = command === undefined ? ['--request', 'GET web:8000/notes'] : ['--learn-from', command];
+    const { child, until, ended } = this.run(...workload, '--faults', 'refused');
+    await until(line);
+    child.kill(signal);
+    expect((await ended).code).toBe(signal === 'SIGKILL' ? null : 3);
+    await this.expectUntouched();
   }
 
   /** Waits until nothing of the copy or the smoke test is left, and then expects the original's one note. */

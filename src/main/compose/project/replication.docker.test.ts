@@ -87,7 +87,7 @@ const delay = (from: string, to: string, more: Partial<Extract<FaultSpec, { kind
 };
 const heal = (panel = client) => panel.call('faults.heal', { fault: 'all' });
 
-describe('a Redis replica', { tags: ['slow', 'redis'] }, () => {
+describe('a Redis replica', { tags: ['redis'] }, () => {
   beforeAll(async () => {
     folder = mkdtempSync(path.join(os.tmpdir(), 'orrery-tap-replica-'));
     for (const server of ['primary', 'replica'] as const) ports[server] = await freePort();

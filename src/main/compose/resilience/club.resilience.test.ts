@@ -11,7 +11,7 @@ import { withLearned } from '../command-line/resilience-learn.ts';
 import { openWeakProject, RUN_LIMIT_MS, statesOf, type WeakProject } from './weak-project.testing.ts';
 
 const { signal } = new AbortController();
-const SLOW = { tags: ['slow'], timeout: RUN_LIMIT_MS };
+const SLOW = { timeout: RUN_LIMIT_MS };
 let club: WeakProject;
 
 let script: ScriptSettings;

@@ -16,7 +16,7 @@ function shiftClock(aheadMs: number): { aheadMs: number } {
   return shift;
 }
 
-test('finds the same weak spots, with their log lines', { tags: ['slow'], timeout: RUN_LIMIT_MS }, async () => {
+test('finds the same weak spots, with their log lines', { timeout: RUN_LIMIT_MS }, async () => {
   const folder = mkdtempSync(path.join(os.tmpdir(), 'orrery-proxy-'));
   const proxy = await startSocketProxy(folder);
   onTestFinished(() => {

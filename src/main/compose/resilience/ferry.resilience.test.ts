@@ -5,7 +5,7 @@ import { openWeakProject, RUN_LIMIT_MS, weakSpots } from './weak-project.testing
 
 test(
   'a check during which a tap died is repeated, and the tap is not blamed on its container',
-  { tags: ['slow'], timeout: RUN_LIMIT_MS },
+  { timeout: RUN_LIMIT_MS },
   async () => {
     const ferry = await openWeakProject('ferry');
     onTestFinished(() => ferry.close(), RUN_LIMIT_MS);

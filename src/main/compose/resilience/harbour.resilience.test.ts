@@ -4,7 +4,7 @@ import { outcomeOf } from '#core/compose/resilience/baseline/outcome.ts';
 import { docker } from '../tap/tapped-project.testing.ts';
 import { openWeakProject, RUN_LIMIT_MS, statesOf, weakSpots, type WeakProject } from './weak-project.testing.ts';
 
-describe('a project with shared namespaces', { tags: ['slow'], timeout: RUN_LIMIT_MS }, () => {
+describe('a project with shared namespaces', { timeout: RUN_LIMIT_MS }, () => {
   let harbour: WeakProject;
   beforeAll(async () => {
     harbour = await openWeakProject('harbour');

@@ -9,7 +9,7 @@ import { openWeakProject, RUN_LIMIT_MS, statesOf, weakSpots } from './weak-proje
 
 test(
   'an application on the host that fails cleanly passes its cuts',
-  { tags: ['redis', 'slow'], timeout: RUN_LIMIT_MS },
+  { tags: ['redis'], timeout: RUN_LIMIT_MS },
   async () => {
     const kiosk = await openWeakProject('kiosk');
     onTestFinished(() => kiosk.close(), RUN_LIMIT_MS);

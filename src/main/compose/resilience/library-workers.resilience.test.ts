@@ -5,7 +5,7 @@ import { openWeakProject, RUN_LIMIT_MS } from './weak-project.testing.ts';
 
 test(
   'a worker that is killed has no timeout',
-  { tags: ['python-clients', 'postgres', 'redis', 'slow'], timeout: RUN_LIMIT_MS },
+  { tags: ['python-clients', 'postgres', 'redis'], timeout: RUN_LIMIT_MS },
   async () => {
     vi.stubEnv('COMPOSE_PROFILES', 'loans');
     onTestFinished(() => void vi.unstubAllEnvs());

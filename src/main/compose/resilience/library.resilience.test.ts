@@ -8,7 +8,7 @@ beforeAll(async () => {
 });
 afterAll(() => library.close());
 
-const options = { tags: ['python-clients', 'postgres', 'redis', 'slow'], timeout: RUN_LIMIT_MS };
+const options = { tags: ['python-clients', 'postgres', 'redis'], timeout: RUN_LIMIT_MS };
 test(
   'finds every weak spot, reports none for the resilient caller, and leaves the project unchanged',
   options,

@@ -8,7 +8,7 @@ import { findRequests } from './find-requests.ts';
 import { openWeakProject, RUN_LIMIT_MS, type WeakProject } from './weak-project.testing.ts';
 
 const { signal } = new AbortController();
-const SLOW = { tags: ['slow'], timeout: RUN_LIMIT_MS };
+const SLOW = { timeout: RUN_LIMIT_MS };
 const PROVIDER = `require('http').createServer((_, response) => (console.log('mail'), response.end()))
   .listen(8000, () => console.log('listening'))`;
 let project: WeakProject;

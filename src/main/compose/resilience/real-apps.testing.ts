@@ -17,7 +17,7 @@ import { createPanel } from '../../app/panel/panel.ts';
 
 const APPS = path.resolve(import.meta.dirname, '../../../../e2e/compose/real-apps');
 
-export const REAL_APP_TEST = { tags: ['real-apps', 'curl', 'slow'], timeout: 3 * TEST_TIMEOUT_MS };
+export const REAL_APP_TEST = { tags: ['real-apps', 'curl'], timeout: 3 * TEST_TIMEOUT_MS };
 
 export type RealApp = {
   client: Client;

@@ -4,7 +4,7 @@ import { openWeakProject, RUN_LIMIT_MS, statesOf, weakSpots } from './weak-proje
 
 test(
   'a cached DNS name and a reconnecting stream survive a restart; datagrams to the old address do not',
-  { tags: ['slow'], timeout: RUN_LIMIT_MS },
+  { timeout: RUN_LIMIT_MS },
   async () => {
     const tower = await openWeakProject('tower');
     onTestFinished(() => tower.close(), RUN_LIMIT_MS);

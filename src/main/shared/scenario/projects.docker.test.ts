@@ -35,27 +35,23 @@ afterAll(async () => {
   rmSync(home, { recursive: true, force: true });
 });
 
-test(
-  'a fault on one connection affects its callers, and the project is shut down afterwards',
-  { tags: ['quick'] },
-  async () => {
-    const file = path.join(folder, 'slow-store.yaml');
-    const { judged, load } = await runScenario(readScenario(readFileSync(file, 'utf8'), file), {
-      client,
-      folder,
-      signal: new AbortController().signal,
-      onTimelineEntry: () => undefined,
-    });
-    const failed = judged.filter(({ verdict }) => verdict === 'fail');
-    expect(failed.map((one) => `${describeExpected(one.expected)}: ${describeActual(one)}`)).toEqual([]);
-    expect(load?.summary?.ok, JSON.stringify(load?.summary)).toBeGreaterThan(0);
-    const { phase } = await client.call('cluster.picture', undefined);
-    expect(phase).toBe('stopped');
-    expect(await client.call('projects.list', undefined)).not.toContainEqual(
-      expect.objectContaining({ name: path.basename(folder) }),
-    );
-  },
-);
+test('a fault on one connection affects its callers, and the project is shut down afterwards', async () => {
+  const file = path.join(folder, 'slow-store.yaml');
+  const { judged, load } = await runScenario(readScenario(readFileSync(file, 'utf8'), file), {
+    client,
+    folder,
+    signal: new AbortController().signal,
+    onTimelineEntry: () => undefined,
+  });
+  const failed = judged.filter(({ verdict }) => verdict === 'fail');
+  expect(failed.map((one) => `${describeExpected(one.expected)}: ${describeActual(one)}`)).toEqual([]);
+  expect(load?.summary?.ok, JSON.stringify(load?.summary)).toBeGreaterThan(0);
+  const { phase } = await client.call('cluster.picture', undefined);
+  expect(phase).toBe('stopped');
+  expect(await client.call('projects.list', undefined)).not.toContainEqual(
+    expect.objectContaining({ name: path.basename(folder) }),
+  );
+});
 
 test('a load test is recorded with its thresholds and faults, and ends when its project closes', async () => {
   await client.call('projects.open', { path: folder });

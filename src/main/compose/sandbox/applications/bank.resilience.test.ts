@@ -5,7 +5,7 @@ import { checksIn, openMarket } from './market.testing.ts';
 
 const CHECKS = ['hook', 'cash', 'goals', 'signed', 'boxes', 'clients'].map((name) => `POST /bank/${name} pair`);
 
-test('finds each, and clears its fix', { tags: ['slow', 'postgres'], timeout: RUN_LIMIT_MS }, async () => {
+test('finds each, and clears its fix', { tags: ['postgres'], timeout: RUN_LIMIT_MS }, async () => {
   const bank = openMarket('bank-smoke.mjs');
   const run = () => bank.test('--faults', 'twice,pair');
   expect(checksIn(await run(), 'weak')).toEqual(CHECKS);

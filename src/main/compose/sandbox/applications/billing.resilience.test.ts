@@ -3,7 +3,7 @@ import { expect, test, vi } from 'vitest';
 import { RUN_LIMIT_MS } from '../../resilience/weak-project.testing.ts';
 import { checksIn, openMarket } from './market.testing.ts';
 
-const OPTIONS = { tags: ['slow', 'postgres'], timeout: RUN_LIMIT_MS };
+const OPTIONS = { tags: ['postgres'], timeout: RUN_LIMIT_MS };
 
 test('signs a webhook again, counts a second refund, and clears both fixes', OPTIONS, async () => {
   const billing = openMarket('billing-smoke.mjs', 'files');

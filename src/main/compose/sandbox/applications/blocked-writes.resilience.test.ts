@@ -4,7 +4,7 @@ import { checksIn, openMarket } from './market.testing.ts';
 
 test(
   'a write whose provider is blocked is not tested, and the next one is',
-  { tags: ['slow', 'postgres'], timeout: RUN_LIMIT_MS },
+  { tags: ['postgres'], timeout: RUN_LIMIT_MS },
   async () => {
     const report = await openMarket('provider-smoke.mjs').test('--faults', 'cut');
     expect(checksIn(report, 'fine')).toEqual(['POST /doctors cut']);

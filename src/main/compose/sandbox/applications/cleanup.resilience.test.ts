@@ -4,7 +4,7 @@ import { checksIn, openMarket } from './market.testing.ts';
 
 test(
   'finds races in tables that a worker cleans up, and clears their fixes',
-  { tags: ['slow', 'postgres'], timeout: RUN_LIMIT_MS },
+  { tags: ['postgres'], timeout: RUN_LIMIT_MS },
   async () => {
     const cinema = openMarket('cinema-smoke.mjs', 'cinema');
     const writes = ['POST /seats/*/hold', 'POST /seats/*/offer'];

@@ -3,7 +3,7 @@ import { expect, test, vi } from 'vitest';
 import { RUN_LIMIT_MS } from '../../resilience/weak-project.testing.ts';
 import { checksIn, openMarket } from './market.testing.ts';
 
-test('finds each defect, and clears its fix', { tags: ['slow', 'postgres'], timeout: RUN_LIMIT_MS }, async () => {
+test('finds each defect, and clears its fix', { tags: ['postgres'], timeout: RUN_LIMIT_MS }, async () => {
   const club = openMarket('club-smoke.mjs');
   const run = () => club.test('--faults', 'cut,twice,kill');
   const report = await run();
@@ -27,7 +27,7 @@ test.for([
     'bob,ann',
     ['POST /club/pupils pair', 'POST /club/refund twice'],
   ],
-] as const)('%s', { tags: ['slow', 'postgres'], timeout: RUN_LIMIT_MS }, async ([, users, checks]) => {
+] as const)('%s', { tags: ['postgres'], timeout: RUN_LIMIT_MS }, async ([, users, checks]) => {
   const club = openMarket('club-shop-smoke.mjs');
   vi.stubEnv('USERS', users);
   const run = () =>

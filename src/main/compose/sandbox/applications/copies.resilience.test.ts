@@ -7,7 +7,7 @@ import { readRecording } from '../../resilience/recording-file.ts';
 import { RUN_LIMIT_MS } from '../../resilience/weak-project.testing.ts';
 import { checksIn, openMarket } from './market.testing.ts';
 
-const SLOW = { tags: ['slow', 'postgres'], timeout: RUN_LIMIT_MS };
+const SLOW = { tags: ['postgres'], timeout: RUN_LIMIT_MS };
 const QUICK_FAULTS = ['--faults', 'cut,twice', '--arrival-timeout', '1s', '--copies', '2'];
 const WEAK = [
   'POST /members twice',

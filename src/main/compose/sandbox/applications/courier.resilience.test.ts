@@ -3,7 +3,7 @@ import { expect, test, vi } from 'vitest';
 import { RUN_LIMIT_MS } from '../../resilience/weak-project.testing.ts';
 import { checksIn, openMarket } from './market.testing.ts';
 
-test('finds each, and clears its fix', { tags: ['slow', 'postgres', 'redis'], timeout: RUN_LIMIT_MS }, async () => {
+test('finds each, and clears its fix', { tags: ['postgres', 'redis'], timeout: RUN_LIMIT_MS }, async () => {
   // The same faults under traffic take minutes, and have their own tests.
   const courier = openMarket('courier-smoke.mjs', 'courier', { hasTraffic: false });
   const run = () => courier.test('--faults', 'refused,hung,stop,restarted', '--arrival-timeout', '5s');

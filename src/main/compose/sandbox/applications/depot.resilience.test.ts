@@ -14,20 +14,16 @@ const CHECKS = [
   'POST /depot/hooks twice',
 ];
 
-test(
-  'finds each defect, and clears its fix',
-  { tags: ['slow', 'postgres', 'redis'], timeout: RUN_LIMIT_MS },
-  async () => {
-    const depot = openMarket('depot-smoke.mjs', 'depot');
-    const run = () => depot.test('--faults', 'cut,twice');
-    const report = await run();
-    expect(checksIn(report, 'weak')).toEqual(CHECKS);
-    expect(report.findings.map(({ fix }) => fix)).toContainEqual(expect.stringContaining('could not clear the cache'));
-    const gaps = ['tickets', 'orders', 'invoices'].map((name) => `POST /depot/${name} cut`);
-    expect(checksIn(report, 'review')).toEqual(expect.arrayContaining(gaps));
-    vi.stubEnv('FIXED', '1');
-    const retest = await run();
-    expect([checksIn(retest, 'weak'), checksIn(retest, 'unclear')]).toEqual([[], []]);
-    expect(retest.fixed).toHaveLength(CHECKS.length);
-  },
-);
+test('finds each defect, and clears its fix', { tags: ['postgres', 'redis'], timeout: RUN_LIMIT_MS }, async () => {
+  const depot = openMarket('depot-smoke.mjs', 'depot');
+  const run = () => depot.test('--faults', 'cut,twice');
+  const report = await run();
+  expect(checksIn(report, 'weak')).toEqual(CHECKS);
+  expect(report.findings.map(({ fix }) => fix)).toContainEqual(expect.stringContaining('could not clear the cache'));
+  const gaps = ['tickets', 'orders', 'invoices'].map((name) => `POST /depot/${name} cut`);
+  expect(checksIn(report, 'review')).toEqual(expect.arrayContaining(gaps));
+  vi.stubEnv('FIXED', '1');
+  const retest = await run();
+  expect([checksIn(retest, 'weak'), checksIn(retest, 'unclear')]).toEqual([[], []]);
+  expect(retest.fixed).toHaveLength(CHECKS.length);
+});

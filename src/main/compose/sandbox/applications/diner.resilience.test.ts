@@ -3,7 +3,7 @@ import { expect, test, vi } from 'vitest';
 import { RUN_LIMIT_MS } from '../../resilience/weak-project.testing.ts';
 import { checksIn, openMarket } from './market.testing.ts';
 
-test('finds each, and clears its fix', { tags: ['slow', 'postgres'], timeout: RUN_LIMIT_MS }, async () => {
+test('finds each, and clears its fix', { tags: ['postgres'], timeout: RUN_LIMIT_MS }, async () => {
   const diner = openMarket('diner-smoke.mjs', 'files');
   const run = () => diner.test('--faults', 'cut,twice,pair', '--arrival-timeout', '2s');
   const report = await run();

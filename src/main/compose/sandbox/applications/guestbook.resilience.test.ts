@@ -12,7 +12,7 @@ const CHECKS = [
   'POST /guestbook/visit twice',
 ];
 
-test('only the usual message acknowledges', { tags: ['slow', 'postgres'], timeout: RUN_LIMIT_MS }, async () => {
+test('only the usual message acknowledges', { tags: ['postgres'], timeout: RUN_LIMIT_MS }, async () => {
   const guestbook = openMarket('guestbook-smoke.mjs');
   const run = () => guestbook.test('--faults', 'cut,twice,pair', '--arrival-timeout', '2s');
   expect(checksIn(await run(), 'weak')).toEqual(CHECKS);

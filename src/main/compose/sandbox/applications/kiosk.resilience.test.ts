@@ -19,7 +19,7 @@ const CHECKS = [
   'GET /purchase/return pair',
 ];
 
-test('finds each, and clears its fix', { tags: ['slow', 'postgres'], timeout: RUN_LIMIT_MS }, async () => {
+test('finds each, and clears its fix', { tags: ['postgres'], timeout: RUN_LIMIT_MS }, async () => {
   const kiosk = openMarket('kiosk-smoke.mjs', 'files');
   const run = () => kiosk.test('--faults', 'cut,twice,pair', '--arrival-timeout', '2s');
   const report = await run();
@@ -37,7 +37,7 @@ test('finds each, and clears its fix', { tags: ['slow', 'postgres'], timeout: RU
   expect(fixedIn(retest).size).toBe(CHECKS.length);
 });
 
-test('finds a callback that overtakes its row', { tags: ['slow', 'postgres'], timeout: RUN_LIMIT_MS }, async () => {
+test('finds a callback that overtakes its row', { tags: ['postgres'], timeout: RUN_LIMIT_MS }, async () => {
   const kiosk = openMarket('parcel-smoke.mjs', 'files');
   const run = () => kiosk.test('--faults', 'twice', '--arrival-timeout', '2s');
   expect(checksIn(await run(), 'weak')).toEqual(['POST /parcels twice']);

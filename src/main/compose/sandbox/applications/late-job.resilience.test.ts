@@ -4,7 +4,7 @@ import { checksIn, openMarket } from './market.testing.ts';
 
 test(
   'finds the defect of a job that writes after 3 s, and confirms its fix',
-  { tags: ['slow', 'postgres'], timeout: RUN_LIMIT_MS },
+  { tags: ['postgres'], timeout: RUN_LIMIT_MS },
   async () => {
     const market = openMarket('scan-smoke.mjs');
     const run = () => market.test('--faults', 'cut', '--arrival-timeout', '8s');
@@ -18,7 +18,7 @@ test(
 
 test(
   'starts a worker that polls every 15 s only to repair an outcome',
-  { tags: ['slow', 'postgres'], timeout: RUN_LIMIT_MS },
+  { tags: ['postgres'], timeout: RUN_LIMIT_MS },
   async () => {
     const market = openMarket('wiki-smoke.mjs', 'wiki');
     const checks = ['POST /wiki/locks cut', 'POST /wiki/pages cut', 'POST /wiki/visits cut'];

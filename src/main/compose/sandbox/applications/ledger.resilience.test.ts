@@ -5,7 +5,7 @@ import { checksIn, openMarket } from './market.testing.ts';
 
 const CHECKS = ['POST /ledger/post cut', 'POST /ledger/close cut', 'POST /ledger/open cut', 'POST /ledger/import cut'];
 
-test('finds each, and clears its fix', { tags: ['slow', 'postgres'], timeout: RUN_LIMIT_MS }, async () => {
+test('finds each, and clears its fix', { tags: ['postgres'], timeout: RUN_LIMIT_MS }, async () => {
   const ledger = openMarket('ledger-smoke.mjs', 'files');
   const run = () => ledger.test('--faults', 'cut', '--arrival-timeout', '2s');
   expect(checksIn(await run(), 'weak')).toEqual(CHECKS);

@@ -4,7 +4,7 @@ import { checksIn, openMarket } from './market.testing.ts';
 
 test(
   'a service that exits at each cut hides no defect, and loses no job that is still queued',
-  { tags: ['slow', 'postgres'], timeout: RUN_LIMIT_MS },
+  { tags: ['postgres'], timeout: RUN_LIMIT_MS },
   async () => {
     const market = openMarket('short-smoke.mjs', 'invoices');
     const cut = (write: string) => market.test('--faults', 'cut', '--write', write);
@@ -19,7 +19,7 @@ test(
 
 test(
   'a worker that exits under a file watcher loses no job that is still queued',
-  { tags: ['slow', 'postgres'], timeout: RUN_LIMIT_MS },
+  { tags: ['postgres'], timeout: RUN_LIMIT_MS },
   async () => {
     const market = openMarket('short-smoke.mjs', 'invoices');
     for (const [name, value] of Object.entries({ ON_LOSS: 'exit', FIXED: '1', WORKER_FLAG: '--watch' }))
@@ -32,7 +32,7 @@ test(
 
 test(
   'a service that is unavailable after each cut has all of its writes tested',
-  { tags: ['slow', 'postgres'], timeout: RUN_LIMIT_MS },
+  { tags: ['postgres'], timeout: RUN_LIMIT_MS },
   async () => {
     const market = openMarket('short-smoke.mjs', 'invoices');
     vi.stubEnv('ON_LOSS', 'pause');

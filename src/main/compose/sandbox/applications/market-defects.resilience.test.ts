@@ -6,7 +6,7 @@ import { checksIn, openMarket } from './market.testing.ts';
 
 test(
   'finds each planted defect from a smoke test alone, replays that, and confirms a fix',
-  { tags: ['slow', 'postgres'], timeout: RUN_LIMIT_MS },
+  { tags: ['postgres'], timeout: RUN_LIMIT_MS },
   async () => {
     const market = openMarket('smoke.mjs', 'market');
     const recording = path.join(market.home, 'run.jsonl.gz');

@@ -3,7 +3,7 @@ import { expect, test, vi } from 'vitest';
 import { RUN_LIMIT_MS } from '../../resilience/weak-project.testing.ts';
 import { checksIn, openMarket } from './market.testing.ts';
 
-test('accuses no correct design', { tags: ['slow', 'postgres'], timeout: RUN_LIMIT_MS }, async () => {
+test('accuses no correct design', { tags: ['postgres'], timeout: RUN_LIMIT_MS }, async () => {
   const market = openMarket('smoke.mjs', 'market');
   vi.stubEnv('FIXED', '1');
   const report = await market.test('--faults', 'cut,twice,pair,kill');

@@ -23,7 +23,7 @@ const CHECKS = WRITES.toSpliced(4, 0, 'POST /tasks/*/done (2)').map((write) => `
 test.each([
   ['weak', ''],
   ['fine', '1'],
-])('each check is %s with FIXED=%s', { tags: ['slow', 'postgres'], timeout: RUN_LIMIT_MS }, async (state, fixed) => {
+])('each check is %s with FIXED=%s', { tags: ['postgres'], timeout: RUN_LIMIT_MS }, async (state, fixed) => {
   const office = openMarket('office-smoke.mjs');
   vi.stubEnv('FIXED', fixed);
   const report = await office.test('--faults', 'pair', ...WRITES.flatMap((write) => ['--write', write]));

@@ -3,7 +3,7 @@ import { expect, test, vi } from 'vitest';
 import { RUN_LIMIT_MS } from '../../resilience/weak-project.testing.ts';
 import { checksIn, openMarket } from './market.testing.ts';
 
-test('finds each, and clears its fix', { tags: ['slow', 'postgres', 'redis'], timeout: RUN_LIMIT_MS }, async () => {
+test('finds each, and clears its fix', { tags: ['postgres', 'redis'], timeout: RUN_LIMIT_MS }, async () => {
   const shop = openMarket('printshop-smoke.mjs', 'printshop');
   const report = await shop.test('--faults', 'twice,kill', '--arrival-timeout', '10s');
   expect(checksIn(report, 'weak')).toEqual(['POST /tray twice', 'POST /queue/log twice', 'POST /prints kill']);

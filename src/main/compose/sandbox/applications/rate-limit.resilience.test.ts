@@ -3,7 +3,7 @@ import { expect, test, vi } from 'vitest';
 import { RUN_LIMIT_MS } from '../../resilience/weak-project.testing.ts';
 import { checksIn, openMarket } from './market.testing.ts';
 
-test('is waited out, and named once', { tags: ['slow', 'postgres'], timeout: RUN_LIMIT_MS }, async () => {
+test('is waited out, and named once', { tags: ['postgres'], timeout: RUN_LIMIT_MS }, async () => {
   const market = openMarket('short-smoke.mjs');
   vi.stubEnv('RATE_LIMIT', '6');
   const report = await market.test('--faults', 'cut', '--write', 'POST /members', '--write', 'POST /transfers');

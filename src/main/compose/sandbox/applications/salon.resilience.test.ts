@@ -5,7 +5,7 @@ import { checksIn, openMarket } from './market.testing.ts';
 
 const CHECKS = ['clients cut', 'rotate cut', 'visits cut', 'stamps twice', 'chair pair', 'styles pair', 'chat cut'];
 
-test('finds each defect, and clears its fix', { tags: ['slow', 'postgres'], timeout: RUN_LIMIT_MS }, async () => {
+test('finds each defect, and clears its fix', { tags: ['postgres'], timeout: RUN_LIMIT_MS }, async () => {
   const salon = openMarket('salon-smoke.mjs');
   const run = () => salon.test('--faults', 'cut,twice,pair', '--arrival-timeout', '1s');
   const report = await run();

@@ -9,7 +9,7 @@ import { openMarket } from './market.testing.ts';
 
 test(
   'a script fails while its bug exists, and passes after the fix',
-  { tags: ['slow', 'postgres', 'curl', 'jq'], timeout: RUN_LIMIT_MS },
+  { tags: ['postgres', 'curl', 'jq'], timeout: RUN_LIMIT_MS },
   async () => {
     const market = openMarket('script-smoke.mjs');
     const folder = path.join(market.home, 'scripts');

@@ -36,7 +36,7 @@ const partOf = (name: string): string => (/clips|books|quotes/.test(name) ? 'job
 
 test.each(['requests', 'jobs and caches'])(
   'finds each defect of its %s, and confirms each fix',
-  { tags: ['slow', 'postgres', 'redis'], timeout: RUN_LIMIT_MS },
+  { tags: ['postgres', 'redis'], timeout: RUN_LIMIT_MS },
   async (part) => {
     const own = (names: string[]) => names.filter((name) => partOf(name) === part);
     const checks = own(Object.keys(DEFECTS));

@@ -2,20 +2,22 @@
 import { readdirSync } from 'node:fs';
 import path from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { freePort } from '#containers/shared/free-port.testing.ts';
 import { RUN_LIMIT_MS } from '../../resilience/weak-project.testing.ts';
 import { checksIn, fixedIn, openMarket } from './market.testing.ts';
 
 const DEFECTS = ['POST /jars cut', 'POST /jars/*/spoons twice', 'DELETE /jars/* cut'];
-const OPTIONS = { tags: ['slow'], timeout: RUN_LIMIT_MS };
+const OPTIONS = { timeout: RUN_LIMIT_MS };
 
-function openPantry(port: number, profile: string) {
-  vi.stubEnv('API_PORT', String(port));
-  vi.stubEnv('MAIL_PORT', String(port + 1));
-  return openMarket('smoke.mjs', profile, { hasTraffic: false, project: 'pantry' });
+async function openPantry(profile: string) {
+  const [apiPort, mailPort] = [String(await freePort()), String(await freePort())];
+  vi.stubEnv('API_PORT', apiPort);
+  vi.stubEnv('MAIL_PORT', mailPort);
+  return { ...openMarket('smoke.mjs', profile, { hasTraffic: false, project: 'pantry' }), apiPort, mailPort };
 }
 
 test('in Compose: finds each defect, and clears its fix', OPTIONS, async () => {
-  const pantry = openPantry(18_760, 'api');
+  const pantry = await openPantry('api');
   const run = () => pantry.test('--faults', 'cut,twice');
   const report = await run();
   expect(checksIn(report, 'weak')).toEqual(DEFECTS);
@@ -29,12 +31,12 @@ test('in Compose: finds each defect, and clears its fix', OPTIONS, async () => {
 });
 
 test('on the host: finds the same, and changes none of the user’s files', OPTIONS, async () => {
-  const pantry = openPantry(18_762, '');
-  vi.stubEnv('MAIL_URL', 'http://127.0.0.1:18763');
+  const pantry = await openPantry('');
+  vi.stubEnv('MAIL_URL', `http://127.0.0.1:${pantry.mailPort}`);
   const cwd = vi.spyOn(process, 'cwd').mockReturnValue(pantry.folder);
   onTestFinished(() => cwd.mockRestore());
   const command = `"${process.execPath}" api.mjs`;
-  const report = await pantry.test('--app', command, '--app-port', '18762', '--faults', 'cut,twice');
+  const report = await pantry.test('--app', command, '--app-port', pantry.apiPort, '--faults', 'cut,twice');
   expect(checksIn(report, 'weak')).toEqual(DEFECTS);
   expect(checksIn(report, 'fine')).toContain('POST /imports cut');
   expect(readdirSync(path.join(pantry.folder, 'data'))).toEqual(['list.txt']);

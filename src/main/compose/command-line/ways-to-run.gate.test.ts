@@ -5,13 +5,14 @@ import type { AddressInfo } from 'node:net';
 import path from 'node:path';
 import { once } from 'node:events';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { freePort } from '#containers/shared/free-port.testing.ts';
 import type { reportJson } from '#core/compose/resilience/formats/report-json.ts';
 import { RUN_LIMIT_MS } from '../resilience/weak-project.testing.ts';
 import { Notebook } from './notebook.testing.ts';
 
-const SLOW = { tags: ['slow'], timeout: RUN_LIMIT_MS };
+const SLOW = { timeout: RUN_LIMIT_MS };
 const REFUSED = ['--faults', 'refused', '--json'];
-const project = new Notebook(2);
+const project = new Notebook(await freePort());
 
 beforeAll(() => project.start(), RUN_LIMIT_MS);
 afterAll(() => project.remove(), RUN_LIMIT_MS);
