@@ -6,7 +6,7 @@ import pg from 'pg';
 
 const ignore = () => undefined;
 const postgres = new pg.Pool({ connectionString: 'postgres://counters@postgres/postgres' }).on('error', ignore);
-const mysqlPool = mysql.createPool('mysql://counters:test@mysql/counters');
+const mysqlPool = mysql.createPool({ uri: 'mysql://counters:test@mysql/counters', allowPublicKeyRetrieval: true });
 const documents = new MongoClient('mongodb://mongodb/counters').db().collection('counters');
 const redis = new Redis('redis://redis').on('error', ignore);
 
