@@ -61,3 +61,40 @@ test('a table from Excel is imported by chosen columns, searched, and exported a
   const [, ...rows] = (await records.export('CSV, semicolons')).trimEnd().split('\r\n');
   expect(rows).toEqual([expect.stringMatching(/^ville\/zh;"text\/plain; charset=utf-8";text;Zürich;1;/)]);
 });
+
+test('an import shows what it skips, and asks before it replaces a newer record', async ({
+  window,
+  shared: { api },
+}) => {
+  const { records } = window;
+  await window.open('Records');
+  const table = Buffer.from('Trees of May\n,size\ntree/oak,31\ntree/elm,25\n');
+  const dialog = await records.preview('trees.csv', table);
+  await expect(dialog.getByRole('note')).toHaveText('Line 1 is above the header, and is skipped: Trees of May');
+  await dialog.getByLabel('Header').selectOption({ label: 'Line 3: tree/oak, 31' });
+  await expect(dialog.getByRole('button', { name: 'Write 1 record' })).toBeVisible();
+  await dialog.getByLabel('Header').selectOption({ label: 'Line 2: size' });
+  await dialog.getByRole('button', { name: 'Write 2 records' }).click();
+  await expect(dialog.getByText('2 written, 0 rejected')).toBeVisible();
+  await expect(dialog.getByRole('note')).toContainText('Trees of May');
+  await dialog.getByRole('button', { name: 'Close' }).click();
+
+  await records.browse('tree/');
+  const exported = Buffer.from(await records.export('CSV, commas'));
+  await api.put('tree/oak', '32');
+  await records.preview('export.csv', exported);
+  await dialog.getByRole('button', { name: 'Write 2 records' }).click();
+  await expect(dialog.getByText('1 written, 1 kept, 0 rejected')).toBeVisible();
+  expect((await api.get('tree/oak')).value).toBe('32');
+  await dialog.getByRole('button', { name: 'Replace it' }).dblclick();
+  await expect(dialog.getByText('2 written, 0 rejected')).toBeVisible();
+  expect(await api.get('tree/oak')).toMatchObject({ value: '31', version: '"3"' });
+  await dialog.getByRole('button', { name: 'Close' }).click();
+
+  await records.preview('more.csv', Buffer.from('key,value\ntree/oak,0\ntree/ash,12\n'));
+  await dialog.getByLabel('Keep existing records').check();
+  await dialog.getByRole('button', { name: 'Write 2 records' }).click();
+  await expect(dialog.getByText('1 written, 1 kept, 0 rejected')).toBeVisible();
+  await expect(dialog.getByRole('button', { name: 'Replace it' })).toBeHidden();
+  expect([(await api.get('tree/oak')).value, (await api.get('tree/ash')).value]).toEqual(['31', '12']);
+});

@@ -243,14 +243,28 @@ async function putOne(options: RecordRoutesOptions, record: BulkRecord): Promise
   const { key } = record;
   try {
     return await instrumented(options, 'record-put', { subject: key }, async (trace) => {
-      const content = bulkContent(record);
-      const { version, isCreation, replicas } = await options.client.put({ ...content, opId: retryId() }, trace);
+      const write = { ...bulkContent(record), opId: retryId(), ...(await conditionOf(options, record, trace)) };
+      const { version, isCreation, replicas } = await options.client.put(write, trace);
       return { key, status: isCreation ? 201 : 200, version, replicas };
     });
   } catch (error) {
     const { status, message, code, definite } = toOrreryError(error);
     return { key, status, error: message, code, definite };
   }
+}
+
+/** The write names the version that was checked, so that no other write can slip in. Throws `precondition-failed`. */
+async function conditionOf(
+  { client }: RecordRoutesOptions,
+  { key, ifUnmodifiedSince }: BulkRecord,
+  trace: RequestTrace,
+): Promise<{ precondition?: Precondition }> {
+  if (ifUnmodifiedSince === undefined) return {};
+  const entry = (await client.get(key, trace))?.entry;
+  if (entry === undefined) return { precondition: { match: 'none' } };
+  // A listed time has whole milliseconds.
+  if (Math.floor(entry.atMs) <= Date.parse(ifUnmodifiedSince)) return { precondition: { match: [entry.version] } };
+  throw new OrreryError('precondition-failed', { version: entry.version });
 }
 
 function toListItem({ entry, size, replicas }: ListedRecord, valueOf: typeof displayValue | null) {

@@ -54,6 +54,8 @@ export const bulkRecord = z.strictObject({
   value: z.unknown().optional(),
   valueBase64: z.base64().optional(),
   contentType: z.string().optional(),
+  /** A stored record that was written after this time is kept, and its result is 412. */
+  ifUnmodifiedSince: z.iso.datetime({ offset: true }).optional(),
   version: ignored,
   size: ignored,
   updatedAt: ignored,

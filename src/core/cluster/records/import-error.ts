@@ -4,6 +4,7 @@ export type ImportProblem =
   | 'one-column'
   | 'unclosed-quote'
   | 'stray-quote'
+  | 'long-row'
   | 'not-json'
   | 'no-list'
   | 'extra-cells'

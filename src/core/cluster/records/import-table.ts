@@ -1,6 +1,6 @@
 /** Reads a CSV or JSON file as a table with named columns. */
 import { parseExactJson } from '#containers/cluster/algorithms/exact-json.ts';
-import { readCsvTable, type CsvLayout } from './csv-table.ts';
+import { readCsvTable, type CsvLayout, type CsvTable } from './csv-table.ts';
 import { ImportError } from './import-error.ts';
 
 /** A row's cells by column name. */
@@ -8,7 +8,14 @@ export type Cells = Readonly<Record<string, unknown>>;
 /** `written` is as in `CsvRow`. In JSON, `line` counts the items of the list. */
 export type TableRow = { line: number; cells: Cells; written?: Cells; error?: ImportError };
 /** `layout` is null for JSON. */
-export type ImportTable = { layout: CsvLayout | null; columns: string[]; rows: TableRow[] };
+export type ImportTable = Pick<CsvTable, 'head' | 'skipped'> & {
+  layout: CsvLayout | null;
+  columns: string[];
+  rows: TableRow[];
+};
+
+/** A list of JSON begins with a bracket, but so does a name such as `[ID]`. */
+const JSON_START = /^\s*(?:\{|\[(?![^[\]{"]*\p{L}[^[\]{"]*\]))/u;
 
 /** How ZIP archives (xlsx, ods) and Microsoft's compound files (xls) begin. */
 const WORKBOOKS = [
@@ -22,7 +29,7 @@ export function rejectWorkbook(bytes: Uint8Array): void {
 
 /** Throws if the file as a whole is unreadable. */
 export function readImportTable(text: string, layout: Partial<CsvLayout> = {}): ImportTable {
-  const table = /^\s*[[{]/.test(text) ? jsonTable(text) : csvTable(text, layout);
+  const table = JSON_START.test(text.slice(0, 1_000)) ? jsonTable(text) : csvTable(text, layout);
   // With a chosen separator the table is kept, so that the choice can be corrected.
   const isEmptyList = table.layout === null && table.rows.length === 0;
   if (table.columns.length < 2 && !isEmptyList && layout.separator === undefined) throw new ImportError('one-column');
@@ -30,16 +37,19 @@ export function readImportTable(text: string, layout: Partial<CsvLayout> = {}): 
 }
 
 function csvTable(text: string, chosen: Partial<CsvLayout>): ImportTable {
-  const { layout, header, rows } = readCsvTable(text, chosen);
-  const width = layout.hasHeader ? header.length : rows.reduce((most, { cells }) => Math.max(most, cells.length), 0);
-  const names = uniqueNames(header, width);
-  const named = (cells: readonly string[]): Cells =>
-    Object.fromEntries(names.slice(0, cells.length).map((name, at) => [name, cells[at]]));
+  const { layout, head, skipped, header, rows } = readCsvTable(text, chosen);
+  const width =
+    layout.headerLine === null ? rows.reduce((most, { cells }) => Math.max(most, cells.length), 0) : header.length;
   // Spreadsheets pad rows to the widest one, or omit empty cells at the end.
   const isUsed = (at: number): boolean => Boolean(header[at]) || rows.some(({ cells }) => Boolean(cells[at]));
+  const used = [...uniqueNames(header, width).entries()].filter(([at]) => isUsed(at));
+  const named = (cells: readonly string[]): Cells =>
+    Object.fromEntries(used.filter(([at]) => at < cells.length).map(([at, name]) => [name, cells[at]]));
   return {
     layout,
-    columns: names.filter((_, at) => isUsed(at)),
+    head,
+    skipped,
+    columns: used.map(([, name]) => name),
     rows: rows.map(({ line, cells, written }) => ({
       line,
       cells: named(cells),
@@ -76,5 +86,6 @@ function jsonTable(text: string): ImportTable {
     line: at + 1,
     cells: (typeof item === 'object' && item !== null ? item : {}) as Cells,
   }));
-  return { layout: null, columns: [...new Set(rows.flatMap(({ cells }) => Object.keys(cells)))], rows };
+  const columns = [...new Set(rows.flatMap(({ cells }) => Object.keys(cells)))];
+  return { layout: null, head: [], skipped: [], columns, rows };
 }

@@ -156,7 +156,7 @@ describe('columns', () => {
   });
 
   test('without a header, the first row is a record', () => {
-    expect(valuesOf('a;1\nb;2', {}, { hasHeader: false })).toEqual([
+    expect(valuesOf('a;1\nb;2', {}, { headerLine: null })).toEqual([
       ['a', '1'],
       ['b', '2'],
     ]);
@@ -184,7 +184,7 @@ describe('json', () => {
   });
 
   test('rejects invalid rows and invalid files', () => {
-    expect(reasons('{"records":[null,{"key":1,"value":""},{"key":"a"}]}').map(([, why]) => why !== null)).toEqual([
+    expect(reasons('{"records":[null,{"key":true,"value":""},{"key":"a"}]}').map(([, why]) => why !== null)).toEqual([
       true,
       true,
       true,

@@ -35,6 +35,8 @@ export type ImportRow = {
   sample: string;
   /** Whether the row was edited after export, so that its checksum no longer matches. */
   isChanged: boolean;
+  /** When the record was last written before its export; null if the row does not say, and empty if that is unreadable. */
+  updatedAt: string | null;
 } & ({ record: BulkRecord; error: null } | { record: null; error: ImportError | OrreryError });
 
 /** `ignored` lists the columns of which nothing is stored. */
@@ -79,6 +81,7 @@ function importRow({ line, error: rowError, readings }: Entry, lineByKey: Map<st
     key: typeof rawKey === 'string' || isAbsent(rawKey) ? String(rawKey ?? '') : exactJson(rawKey),
     bytes: 0,
     contentType: '',
+    updatedAt: timeOf(readings.at(-1)?.updatedAt),
   };
   try {
     if (rowError !== null) throw rowError;
@@ -96,6 +99,12 @@ function importRow({ line, error: rowError, readings }: Entry, lineByKey: Map<st
     if (!(error instanceof ImportError || error instanceof OrreryError)) throw error;
     return { ...blankRow, sample: '', isChanged: false, record: null, error };
   }
+}
+
+/** A spreadsheet may have rewritten the time without its zone. */
+function timeOf(cell: unknown): string | null {
+  if (isAbsent(cell)) return null;
+  return typeof cell === 'string' && /^\d{4}-.*(?:Z|[+-]\d\d:\d\d)$/.test(cell) ? cell : '';
 }
 
 /** Returns the reading that matches the export's checksum, or else the last, and whether the row was edited. */

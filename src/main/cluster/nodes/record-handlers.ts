@@ -105,7 +105,8 @@ function storeHandlers(headnode: () => ControlEndpoint): HandlersOf<'store'> {
 async function importRecords(base: string, records: readonly BulkRecord[]) {
   const sentMs = performance.now();
   const { results } = await postJson<BulkResponse>({ base }, '/records', { records });
-  const refused = results.filter(({ status }) => status >= 400);
+  // A record that its condition has kept is no failure of the import.
+  const refused = results.filter(({ status, code }) => status >= 400 && code !== 'precondition-failed');
   const firstRefused = refused[0];
   // `definite === false` means that the failed write may still have taken effect.
   const failureOutcome = refused.some((result) => result.definite === false) ? 'unknown' : 'error';

@@ -53,10 +53,33 @@ export const recordFiles = {
   'import.separator.semicolon': ['Semicolon', 'Point-virgule', 'Punto y coma'],
   'import.separator.tab': ['Tab', 'Tabulation', 'Tabulador'],
   'import.separator.bar': ['Vertical bar', 'Barre verticale', 'Barra vertical'],
-  'import.has-header': [
-    'The table has a header row',
-    'Le tableau a une ligne d’en-tête',
-    'La tabla tiene fila de encabezado',
+  'import.header': ['Header', 'En-tête', 'Encabezado'],
+  'import.header-line': ['Line {line}: {text}', 'Ligne {line} : {text}', 'Línea {line}: {text}'],
+  'import.no-header': ['No header', 'Pas d’en-tête', 'Sin encabezado'],
+  'import.skipped': [
+    'Line {line} is above the header, and is skipped: {text}',
+    'La ligne {line} précède l’en-tête et est ignorée : {text}',
+    'La línea {line} precede al encabezado y se omite: {text}',
+  ],
+  'import.keep-existing': [
+    'Keep existing records',
+    'Garder les enregistrements existants',
+    'Conservar los registros existentes',
+  ],
+  'import.newer': [
+    '{count, plural, one {# stored record is newer than the file, and was kept.} other {# stored records are newer than the file, and were kept.}}',
+    '{count, plural, one {# enregistrement est plus récent que le fichier et a été gardé.} other {# enregistrements sont plus récents que le fichier et ont été gardés.}}',
+    '{count, plural, one {# registro es más reciente que el archivo y se ha conservado.} other {# registros son más recientes que el archivo y se han conservado.}}',
+  ],
+  'import.replace-newer': [
+    '{count, plural, one {Replace it} other {Replace them}}',
+    '{count, plural, one {Le remplacer} other {Les remplacer}}',
+    '{count, plural, one {Reemplazarlo} other {Reemplazarlos}}',
+  ],
+  'import.problem.long-row': [
+    'the row on line {line} is longer than {limit}, or has a quote that is never closed',
+    'la ligne {line} dépasse {limit}, ou contient un guillemet jamais fermé',
+    'la fila de la línea {line} supera {limit}, o tiene unas comillas que nunca se cierran',
   ],
   'import.problem.workbook': [
     'it is a workbook. Save it as CSV in your spreadsheet program, and choose that file',
@@ -149,7 +172,17 @@ export const recordFiles = {
   'import.line': ['Line', 'Ligne', 'Línea'],
   'import.would': ['Action', 'Action', 'Acción'],
   'import.create': ['create', 'créer', 'crear'],
-  'import.replace': ['replace version {version}', 'remplacer la version {version}', 'reemplazar la versión {version}'],
+  'import.replace': [
+    'replace version {version}, unless it is newer',
+    'remplacer la version {version}, sauf si elle est plus récente',
+    'reemplazar la versión {version}, salvo que sea más reciente',
+  ],
+  'import.keep': ['keep version {version}', 'garder la version {version}', 'conservar la versión {version}'],
+  'import.kept': [
+    'the stored record was kept',
+    'l’enregistrement existant a été gardé',
+    'se conservó el registro existente',
+  ],
   'import.write': ['write', 'écrire', 'escribir'],
   'import.unreadable': [
     'The file cannot be imported: {reason}.',
@@ -168,9 +201,9 @@ export const recordFiles = {
   ],
   'import.progress': ['{done} of {all} processed', '{done} sur {all} traités', '{done} de {all} procesados'],
   'import.done': [
-    '{written} written, {refused} rejected, {unknown} unknown, {waiting} not sent',
-    '{written} écrits, {refused} refusés, {unknown} inconnus, {waiting} non envoyés',
-    '{written} escritos, {refused} rechazados, {unknown} desconocidos, {waiting} no enviados',
+    '{written} written, {kept, plural, =0 {} other {# kept, }}{refused} rejected, {unknown} unknown, {waiting} not sent',
+    '{written} écrits, {kept, plural, =0 {} one {# gardé, } other {# gardés, }}{refused} refusés, {unknown} inconnus, {waiting} non envoyés',
+    '{written} escritos, {kept, plural, =0 {} one {# conservado, } other {# conservados, }}{refused} rechazados, {unknown} desconocidos, {waiting} no enviados',
   ],
   'import.only-refused': [
     'Only rows that were not written',

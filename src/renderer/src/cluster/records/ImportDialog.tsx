@@ -12,16 +12,23 @@ import { getClient } from '../../shared/bridge.ts';
 import { t } from '../messages/i18n.ts';
 import { OpenFile } from '../../shared/parts/buttons.tsx';
 import { fireAndForget } from '../../shared/event-handlers.ts';
+import { CheckboxField } from '../../shared/ui/fields.tsx';
 import { Dialog } from '../../shared/ui/layout.tsx';
 import { ColumnFields, EncodingField, LayoutFields } from './ImportOptions.tsx';
 import { ImportPreview, reasonOf, type ImportRun } from './ImportPreview.tsx';
 import styles from './records.module.css';
-import { importRows } from './transfer.ts';
+import { importRows, type ReplacesUntil } from './transfer.ts';
 
 const FILE_BYTES_MAX = 64 * 1024 * 1024;
 
 /** A file, with the user's corrections of how it is read. */
-type Source = { name: string; bytes: Uint8Array; decoding: { encoding?: string }; layout: Partial<CsvLayout> };
+type Source = {
+  name: string;
+  savedAtMs: number;
+  bytes: Uint8Array;
+  decoding: { encoding?: string };
+  layout: Partial<CsvLayout>;
+};
 type ImportState = { source?: Source; table?: ImportTable; columns?: ColumnChoice; failed?: string };
 
 function stateOf(source: Source, earlier: ImportState = {}): ImportState {
@@ -39,19 +46,23 @@ async function stateOfFile(file: File): Promise<ImportState> {
   if (file.size > FILE_BYTES_MAX) {
     return { failed: t('import.large-file', { bytes: formatBytes(file.size), limit: formatBytes(FILE_BYTES_MAX) }) };
   }
-  return stateOf({ name: file.name, bytes: new Uint8Array(await file.arrayBuffer()), decoding: {}, layout: {} });
+  const bytes = new Uint8Array(await file.arrayBuffer());
+  return stateOf({ name: file.name, savedAtMs: file.lastModified, bytes, decoding: {}, layout: {} });
 }
 
 function useImportRun() {
   const [run, setRun] = useState<ImportRun>();
   const controllerRef = useRef<AbortController | null>(null);
-  const write = async (rows: readonly ImportRow[]): Promise<void> => {
+  /** The outcomes of other rows stay. */
+  const write = async (rows: readonly ImportRow[], replacesUntil: ReplacesUntil): Promise<void> => {
     const controller = new AbortController();
     controllerRef.current = controller;
-    let outcomes: ImportRun['outcomes'] = new Map();
+    const earlier = run?.outcomes ?? [];
+    let outcomes: ImportRun['outcomes'] = new Map(earlier);
     setRun({ status: 'running', outcomes });
-    const onProgress = (latest: typeof outcomes): void => setRun({ status: 'running', outcomes: (outcomes = latest) });
-    await importRows(getClient(), rows, onProgress, controller.signal);
+    const onProgress = (latest: typeof outcomes): void =>
+      setRun({ status: 'running', outcomes: (outcomes = new Map([...earlier, ...latest])) });
+    await importRows(getClient(), { rows, replacesUntil }, onProgress, controller.signal);
     setRun({ status: 'over', outcomes });
   };
   return { run, write, stop: () => controllerRef.current?.abort(), reset: () => setRun(undefined) };
@@ -60,6 +71,7 @@ function useImportRun() {
 export function ImportDialog({ onClose }: { onClose: () => void }) {
   const [state, setState] = useState<ImportState>({});
   const { source, table, columns, failed } = state;
+  const [keepsExisting, setKeepsExisting] = useState(false);
   const { run, write, stop, reset } = useImportRun();
   const file = useMemo(() => table && columns && recordsOf(table, columns), [table, columns]);
   const choose = async (chosen: File): Promise<void> => {
@@ -72,6 +84,8 @@ export function ImportDialog({ onClose }: { onClose: () => void }) {
   };
   const isRunning = run?.status === 'running';
   const validCount = file?.rows.filter(({ record }) => record !== null).length ?? 0;
+  const replacesUntil: ReplacesUntil = ({ updatedAt }) =>
+    keepsExisting ? 0 : (updatedAt === null ? source?.savedAtMs : Date.parse(updatedAt)) || 0;
   return (
     <Dialog opened onClose={close} closeOnClickOutside={source === undefined} size={900} title={t('import.title')}>
       <p>{t('import.text')}</p>
@@ -86,8 +100,21 @@ export function ImportDialog({ onClose }: { onClose: () => void }) {
           {failed}
         </p>
       )}
-      {source && file && <ImportPreview name={source.name} file={file} run={run} validCount={validCount} />}
+      {source && table && file && (
+        <ImportPreview name={source.name} skipped={table.skipped} {...{ file, run, validCount, keepsExisting }} />
+      )}
+      {run?.status === 'over' && !keepsExisting && (
+        <NewerRecords run={run} onReplace={(rows) => fireAndForget(write(rows, () => null))} />
+      )}
       <Group mt="lg" gap="sm" justify="flex-end">
+        {file && run === undefined && (
+          <CheckboxField
+            mr="auto"
+            label={t('import.keep-existing')}
+            checked={keepsExisting}
+            onChange={setKeepsExisting}
+          />
+        )}
         <OpenFile
           accept=".csv,.tsv,.txt,.json,text/csv,application/json"
           disabled={isRunning}
@@ -101,13 +128,27 @@ export function ImportDialog({ onClose }: { onClose: () => void }) {
             variant="filled"
             disabled={validCount === 0 || run?.status === 'over'}
             loading={isRunning}
-            onClick={() => fireAndForget(write(file.rows))}
+            onClick={() => fireAndForget(write(file.rows, replacesUntil))}
           >
             {t('import.do', { count: validCount, rows: formatCount(validCount) })}
           </Button>
         )}
       </Group>
     </Dialog>
+  );
+}
+
+/** Asks whether to replace the records that were written after the file. */
+function NewerRecords({ run, onReplace }: { run: ImportRun; onReplace: (rows: ImportRow[]) => void }) {
+  const rows = [...run.outcomes].flatMap(([row, { status }]) => (status === 'kept' ? row : []));
+  if (rows.length === 0) return null;
+  return (
+    <div className="alert row between" role="alert" data-tone="retry">
+      {t('import.newer', { count: rows.length })}
+      <Button color="red" variant="outline" onClick={() => onReplace(rows)}>
+        {t('import.replace-newer', { count: rows.length })}
+      </Button>
+    </div>
   );
 }
 
@@ -124,6 +165,7 @@ function Options({ state, onChange }: { state: ImportState; onChange: (state: Im
       {table?.layout !== null && (
         <LayoutFields
           layout={table?.layout ?? source.layout}
+          head={table?.head ?? []}
           onChange={(change) => reread({ layout: { ...source.layout, ...change } })}
         />
       )}

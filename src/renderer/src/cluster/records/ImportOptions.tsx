@@ -1,9 +1,8 @@
 /** The controls that say how an imported file is read. */
 import { NativeSelect } from '@mantine/core';
-import { SEPARATORS, type CsvLayout, type Separator } from '#core/cluster/records/csv-table.ts';
+import { SEPARATORS, type CsvLayout, type CsvRow, type Separator } from '#core/cluster/records/csv-table.ts';
 import type { ColumnChoice } from '#core/cluster/records/import-columns.ts';
 import type { ImportTable } from '#core/cluster/records/import-table.ts';
-import { CheckboxField } from '../../shared/ui/fields.tsx';
 import { t } from '../messages/i18n.ts';
 
 type ChoiceProps<T> = {
@@ -95,9 +94,20 @@ export function EncodingField({ encoding, onChange }: EncodingProps) {
 
 const SEPARATOR_NAMES = { ',': 'comma', ';': 'semicolon', '\t': 'tab', '|': 'bar' } as const;
 
-type LayoutProps = { layout: Partial<CsvLayout>; onChange: (change: Partial<CsvLayout>) => void };
+const LINE_SAMPLE_LENGTH = 24;
 
-export function LayoutFields({ layout, onChange }: LayoutProps) {
+/** `head` has the rows that could be the header. */
+type LayoutProps = {
+  layout: Partial<CsvLayout>;
+  head: readonly CsvRow[];
+  onChange: (change: Partial<CsvLayout>) => void;
+};
+
+export function LayoutFields({ layout, head, onChange }: LayoutProps) {
+  const lines = head.map(({ line, cells }) => {
+    const text = cells.filter(Boolean).join(', ').slice(0, LINE_SAMPLE_LENGTH);
+    return [line, t('import.header-line', { line, text })] as const;
+  });
   return (
     <>
       <Choice<Separator>
@@ -106,12 +116,11 @@ export function LayoutFields({ layout, onChange }: LayoutProps) {
         value={layout.separator ?? ','}
         onChange={(separator) => onChange({ separator })}
       />
-      <CheckboxField
-        size="xs"
-        mb={6}
-        label={t('import.has-header')}
-        checked={layout.hasHeader ?? true}
-        onChange={(hasHeader) => onChange({ hasHeader })}
+      <Choice<number | null>
+        label={t('import.header')}
+        options={[[null, t('import.no-header')], ...lines]}
+        value={layout.headerLine ?? null}
+        onChange={(headerLine) => onChange({ headerLine })}
       />
     </>
   );

@@ -2,6 +2,7 @@
 import { Progress } from '@mantine/core';
 import { useCallback, useMemo, useState } from 'react';
 import { toOrreryError } from '#protocol/errors.ts';
+import type { CsvRow } from '#core/cluster/records/csv-table.ts';
 import { ImportError } from '#core/cluster/records/import-error.ts';
 import type { ImportRow, RecordFile } from '#core/cluster/records/record-import.ts';
 import { formatBytes, formatCount } from '#core/shared/format.ts';
@@ -35,9 +36,18 @@ async function versionsOf(rows: readonly ImportRow[]): Promise<Versions> {
   return new Map(first.map((row, at) => [row.key, versions[at] ?? null]));
 }
 
-type PreviewProps = { name: string; file: RecordFile; run: ImportRun | undefined; validCount: number };
+type PreviewProps = {
+  name: string;
+  file: RecordFile;
+  skipped: readonly CsvRow[];
+  run: ImportRun | undefined;
+  validCount: number;
+  keepsExisting: boolean;
+};
 
-export function ImportPreview({ name, file: { rows, ignored }, run, validCount }: PreviewProps) {
+export function ImportPreview(props: PreviewProps) {
+  const { name, file, skipped, run, validCount, keepsExisting } = props;
+  const { rows, ignored } = file;
   const lookUp = useCallback(() => versionsOf(rows), [rows]);
   const { value: versions = new Map() } = useFetched(run === undefined ? lookUp : null);
   // Filter for rows that need attention. Before the import, these are the edited or invalid rows. Once it has started,
@@ -78,6 +88,7 @@ export function ImportPreview({ name, file: { rows, ignored }, run, validCount }
           />
         )}
       </div>
+      {skipped.length > 0 && <SkippedLines rows={skipped} />}
       {ignored.length > 0 && <p className="small dim">{t('import.ignored', { names: ignored.join(', ') })}</p>}
       {run?.status === 'running' && (
         <Progress
@@ -91,10 +102,21 @@ export function ImportPreview({ name, file: { rows, ignored }, run, validCount }
           label={t(run ? 'import.results' : 'import.preview')}
           rows={shown}
           versions={versions}
+          keepsExisting={keepsExisting}
           outcomes={outcomes ?? null}
         />
       </div>
     </>
+  );
+}
+
+function SkippedLines({ rows }: { rows: readonly CsvRow[] }) {
+  return (
+    <div className={`small outcome ${styles['skipped']}`} data-tone="retry" role="note">
+      {rows.map(({ line, cells }) => (
+        <p key={line}>{t('import.skipped', { line, text: cells.filter(Boolean).join(', ') })}</p>
+      ))}
+    </div>
   );
 }
 
@@ -104,7 +126,7 @@ function isWritten(row: ImportRow, outcomes: Outcomes): boolean {
 }
 
 function countsOf(rows: readonly ImportRow[], outcomes: Outcomes) {
-  const counts = { written: 0, refused: 0, unknown: 0, waiting: 0 };
+  const counts = { written: 0, kept: 0, refused: 0, unknown: 0, waiting: 0 };
   for (const row of rows) {
     const status = row.record === null ? 'refused' : (outcomes.get(row)?.status ?? 'waiting');
     counts[status === 'created' || status === 'replaced' ? 'written' : status] += 1;
@@ -122,6 +144,7 @@ type ImportTableProps = {
   label: string;
   rows: readonly ImportRow[];
   versions: Versions;
+  keepsExisting: boolean;
   /** The result of writing each row; null until the import starts. */
   outcomes: ReadonlyMap<ImportRow, RowOutcome> | null;
 };
@@ -176,7 +199,7 @@ function ImportTable(props: ImportTableProps) {
 /** An import row's status. Before the import it is `refused` (invalid), `edited` (changed since export) or `write`. */
 type RowStatus = { status: RowOutcome['status'] | 'write' | 'edited'; text: string };
 
-function describeRow(row: ImportRow, { versions, outcomes }: ImportTableProps): RowStatus {
+function describeRow(row: ImportRow, { versions, outcomes, keepsExisting }: ImportTableProps): RowStatus {
   if (row.error) {
     return { status: 'refused', text: t('import.refused', { reason: reasonOf(row.error) }) };
   }
@@ -184,7 +207,7 @@ function describeRow(row: ImportRow, { versions, outcomes }: ImportTableProps): 
     const { status, ...outcomeFields }: RowOutcome = outcomes.get(row) ?? { status: 'waiting' };
     return { status, text: t(`import.${status}`, outcomeFields) };
   }
-  const plan = describePlannedWrite(versions.get(row.key));
+  const plan = describePlannedWrite(versions.get(row.key), keepsExisting);
   // Warn if the row was edited after export.
   return row.isChanged
     ? { status: 'edited', text: `${plan}; ${t('import.changed')}` }
@@ -192,7 +215,7 @@ function describeRow(row: ImportRow, { versions, outcomes }: ImportTableProps): 
 }
 
 /** `version` is the stored record's version: null if there is no such record, undefined if it was not looked up. */
-function describePlannedWrite(version: number | null | undefined): string {
+function describePlannedWrite(version: number | null | undefined, keepsExisting: boolean): string {
   if (version === undefined) return t('import.write');
-  return version === null ? t('import.create') : t('import.replace', { version });
+  return version === null ? t('import.create') : t(keepsExisting ? 'import.keep' : 'import.replace', { version });
 }

@@ -44,12 +44,16 @@ async function readPage(client: Client, filter: RecordFilter, after: string | nu
 }
 
 /**
- * The outcome of importing one row. An `unknown` row may or may not have been written. A `waiting` row was never sent.
+ * The outcome of importing one row. An `unknown` row may or may not have been written. A `waiting` row was never sent,
+ * and a `kept` one has left the stored record as it is.
  */
 export type RowOutcome =
   | { status: 'created' | 'replaced'; version: number }
   | { status: 'refused' | 'unknown'; reason: string }
-  | { status: 'waiting' };
+  | { status: 'waiting' | 'kept' };
+
+/** The time after which a stored record must not have been written for this row to replace it; null for any time. */
+export type ReplacesUntil = (row: ImportRow) => number | null;
 
 /**
  * Writes the rows in batches and reports the outcomes after each batch. If a batch request fails, its rows are marked
@@ -57,7 +61,7 @@ export type RowOutcome =
  */
 export async function importRows(
   client: Client,
-  rows: readonly ImportRow[],
+  { rows, replacesUntil }: { rows: readonly ImportRow[]; replacesUntil: ReplacesUntil },
   onOutcomes: (outcomes: ReadonlyMap<ImportRow, RowOutcome>) => void,
   signal: AbortSignal,
 ): Promise<void> {
@@ -65,7 +69,11 @@ export async function importRows(
   for (const batch of importBatchesOf(rows)) {
     if (signal.aborted) return;
     try {
-      const records = batch.flatMap(({ record }) => record ?? []);
+      const records = batch.flatMap((row) => {
+        const untilMs = replacesUntil(row);
+        const condition = untilMs !== null && { ifUnmodifiedSince: new Date(untilMs).toISOString() };
+        return row.record === null ? [] : { ...row.record, ...condition };
+      });
       const results = await client.call('records.import', { records });
       for (const [at, row] of batch.entries()) outcomes.set(row, outcomeOf(results[at]));
     } catch (error) {
@@ -84,5 +92,6 @@ function outcomeOf(result: BulkResult | undefined): RowOutcome {
   if (result === undefined) return { status: 'unknown', reason: '–' };
   const { status, version, error = '', code, definite } = result;
   if (status < 400) return { status: status === 201 ? 'created' : 'replaced', version: version ?? 0 };
+  if (code === 'precondition-failed') return { status: 'kept' };
   return { status: definite === false ? 'unknown' : 'refused', reason: describeReported({ code, error }).what };
 }
