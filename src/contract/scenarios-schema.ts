@@ -13,6 +13,8 @@ export const keptScenario = z.strictObject({
   /** Base folder for a relative project path. If omitted, any previously saved folder is kept. */
   folder: z.string().min(1).max(4_096).optional(),
 });
+/** `replaces` is the text that the caller last saw in the file; null for a new scenario. */
+export const scenarioSave = keptScenario.extend({ replaces: keptScenario.shape.text.nullable() });
 /**
  * A listed scenario. `isOwn` is true if the user saved it, and false if it ships with Orrery. `isTooLarge` means that
  * the file was too large to read.

@@ -108,13 +108,30 @@ export function saveBaseFolder(home: string, id: string, folder: string): void {
   writeAtomicSync(baseFolderFile(home, id), folder, 0o600);
 }
 
-/** Saves a scenario atomically, so that a crash leaves either the old or the new text. */
-export function saveScenario(home: string, id: string, text: string): void {
+/** Null if there is no such file. Throws for one that is too large to be edited. */
+function savedText(file: string): string | null {
+  if (!existsSync(file)) return null;
+  const bytes = readUpToLimit(file);
+  if (bytes === null) throw scenarioTooLarge(file);
+  return ensureString(bytes);
+}
+
+/**
+ * Saves a scenario atomically, so that a crash leaves either the old or the new text. Throws `conflict` if another window
+ * or program has saved something other than `replaces`.
+ */
+export function saveScenario(home: string, id: string, text: string, replaces: string | null): void {
   const file = path.join(folderIn(home), id);
+  if (![null, replaces, text].includes(savedText(file)))
+    throw new OrreryError('conflict', { reason: `${id} was changed elsewhere` });
   mkdirSync(folderIn(home), { recursive: true, mode: 0o700 });
   writeAtomicSync(file, text, 0o600);
 }
 
-export function removeScenario(home: string, id: string): void {
-  for (const file of [path.join(folderIn(home), id), baseFolderFile(home, id)]) rmSync(file, { force: true });
+/** Returns the text that it had. */
+export function removeScenario(home: string, id: string): string | null {
+  const file = path.join(folderIn(home), id);
+  const text = savedText(file);
+  for (const removed of [file, baseFolderFile(home, id)]) rmSync(removed, { force: true });
+  return text;
 }

@@ -105,8 +105,12 @@ test('a user scenario is saved, listed and removed, even if its YAML is incomple
   onTestFinished(() => bench.close());
   const { handlers } = await bench.open();
   const id = 'Ma leçon.yaml';
-  await handlers['scenarios.keep']({ id, text: 'name: é\nsteps: [', folder: '/projects/shop' });
-  await handlers['scenarios.keep']({ id, text: 'name: é\nsteps: [{' });
+  await handlers['scenarios.keep']({ id, text: 'name: é\nsteps: [', folder: '/projects/shop', replaces: null });
+  await handlers['scenarios.keep']({ id, text: 'name: é\nsteps: [{', replaces: 'name: é\nsteps: [' });
+  for (const replaces of [null, 'name: é\nsteps: ['])
+    await expect(handlers['scenarios.keep']({ id, text: 'stale', replaces })).rejects.toMatchObject({
+      code: 'conflict',
+    });
   expect((await handlers['scenarios.list'](undefined)).filter(({ isOwn }) => isOwn)).toEqual([
     { id, text: 'name: é\nsteps: [{', isOwn: true, folder: '/projects/shop' },
   ]);

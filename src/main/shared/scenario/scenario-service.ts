@@ -37,17 +37,17 @@ export class ScenarioService {
         const home = await this.#home();
         return [...savedScenarios(home), ...builtInScenarios(home, this.#projects)];
       },
-      'scenarios.keep': async ({ id, text, folder }) => {
+      'scenarios.keep': async ({ id, text, folder, replaces }) => {
         const home = await this.#home();
-        saveScenario(home, id, text);
+        saveScenario(home, id, text, replaces);
         if (folder !== undefined) saveBaseFolder(home, id, folder);
         return null;
       },
       'scenarios.remove': async ({ id }) => {
-        removeScenario(await this.#home(), id);
+        const text = removeScenario(await this.#home(), id);
         // The next scenario of this name must not inherit the result.
         if (this.#state.value?.file === id && this.#running === null) this.#state.set(null);
-        return null;
+        return text;
       },
       'scenarios.start': (start) => this.#start(start),
       'scenarios.stop': async () => {

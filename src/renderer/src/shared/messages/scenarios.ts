@@ -43,6 +43,11 @@ export const scenarios = {
     'Le cluster en cours ({nodes} nœuds) et son test de charge seront arrêtés.',
     'Se detendrán el clúster en marcha ({nodes} nodos) y su prueba de carga.',
   ],
+  'scenario.closes-sandbox': [
+    'Its sandbox is deleted. Close the application’s tabs first, because they will lead to the real project.',
+    'Son bac à sable est supprimé. Fermez d’abord les onglets de l’application, car ils mèneront au vrai projet.',
+    'Su entorno aislado se borra. Cierre primero las pestañas de la aplicación, porque llevarán al proyecto real.',
+  ],
   'scenario.closes-project.running': [
     'The project {name} will be closed in Orrery and keep running.',
     'Le projet {name} est fermé ici, et continue de tourner.',
@@ -80,6 +85,11 @@ export const scenarios = {
   'scenario.done': ['Done', 'Terminé', 'Listo'],
   'scenario.duplicate': ['Duplicate and edit', 'Dupliquer et modifier', 'Duplicar y editar'],
   'scenario.save-file': ['Save as a file', 'Enregistrer dans un fichier', 'Guardar como archivo'],
+  'scenario.saved-beside': [
+    '{id} was changed elsewhere, so your edit is saved as {copy}.',
+    '{id} a été modifié ailleurs : votre modification est enregistrée sous {copy}.',
+    '{id} se modificó en otro lugar, así que su cambio se ha guardado como {copy}.',
+  ],
   'scenario.remove': ['Delete', 'Supprimer', 'Eliminar'],
   'scenario.read-only': [
     'Built-in scenarios are read-only. Duplicate this one to edit it.',

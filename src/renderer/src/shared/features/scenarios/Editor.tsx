@@ -9,7 +9,8 @@ import { saveFile } from '../../save-file.ts';
 import { TextArea } from '../../ui/fields.tsx';
 import { Section } from '../../ui/layout.tsx';
 import styles from './scenarios.module.css';
-import { change, duplicate, remove, scenariosStore, type ShownScenario } from './scenarios-store.ts';
+import { change, duplicate, remove } from './own-scenarios.ts';
+import { scenariosStore, type ShownScenario } from './scenarios-store.ts';
 
 export function Editor({ shown }: { shown: ShownScenario }) {
   const { id, text, origin, problem } = shown;

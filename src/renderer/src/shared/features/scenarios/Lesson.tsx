@@ -23,8 +23,8 @@ import { Dialog, Section } from '../../ui/layout.tsx';
 import { SequenceDiagram } from '../sequence/SequenceDiagram.tsx';
 import { Graph } from '../topology/Graph.tsx';
 import { describeExpected, describeActual, describeValue, metricSentence } from './describe-scenario.ts';
+import { duplicate } from './own-scenarios.ts';
 import {
-  duplicate,
   isRelativePath,
   nameIn,
   predict,

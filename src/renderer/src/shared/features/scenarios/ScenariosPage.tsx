@@ -22,6 +22,7 @@ import { Dialog, EmptyState, Page } from '../../ui/layout.tsx';
 import { Editor } from './Editor.tsx';
 import { Lesson, Presentation } from './Lesson.tsx';
 import { LESSON_TEMPLATE } from './lesson-template.ts';
+import { recordScenario, refreshScenarios, saveNewScenario } from './own-scenarios.ts';
 import { ScenarioRun } from './ScenarioRun.tsx';
 import {
   cancelStart,
@@ -29,8 +30,6 @@ import {
   confirmStart,
   followScenarios,
   nameIn,
-  recordScenario,
-  saveNewScenario,
   show,
   shownScenario,
   tooLargeScenario,
@@ -42,7 +41,12 @@ import {
 export function ScenariosPage() {
   const isLive = useIsLive();
   useEffect(() => {
-    if (isLive) followScenarios();
+    if (!isLive) return;
+    followScenarios();
+    const refresh = (): void => fireAndForget(refreshScenarios());
+    refresh();
+    window.addEventListener('focus', refresh);
+    return () => window.removeEventListener('focus', refresh);
   }, [isLive]);
   const chosen = useScenarios(({ listed, chosen: id }) => listed.find((entry) => entry.id === id) ?? null);
   const isEditing = useScenarios((scenarios) => scenarios.isEditing);
@@ -247,6 +251,7 @@ function ScenarioEffects({ reach }: { reach: Reach }) {
       {current.project !== null && isRunning && (
         <li>{t(`scenario.closes-project.${current.project.before}`, { name: current.project.name })}</li>
       )}
+      {current.project?.copy !== undefined && <li>{t('scenario.closes-sandbox')}</li>}
       {current.project === null && isRunning && (
         <li>{t('scenario.closes-cluster', { nodes: current.nodes.length })}</li>
       )}

@@ -8,13 +8,12 @@ import { hasRun, lessonTextIn } from '#core/shared/scenario/lesson-result.ts';
 import { readScenario, scenarioTooLarge } from '#core/shared/scenario/read-scenario.ts';
 import type { ScenarioResult } from '#core/shared/scenario/scenario-result.ts';
 import type { Scenario } from '#core/shared/scenario/scenario-schema.ts';
-import { callPanel, withErrorNotice } from '../../actions.ts';
+import { callPanel } from '../../actions.ts';
 import { getClient } from '../../bridge.ts';
 import { describeFailure } from '../../messages/describe-error.ts';
 import { addFeed, keepReading } from '../../stores/feeds.ts';
 import { clusterStore } from '../../stores/cluster-store.ts';
 import { keepFresh } from '../../stores/keep-fresh.ts';
-import { deleteWithUndo } from '../../undo.ts';
 
 /**
  * A scenario in the list. `origin` is `ready` if it is built in, `own` if it was written in the editor, and `file` if
@@ -26,6 +25,8 @@ export type ShownScenario = {
   text: string;
   origin: 'ready' | 'own' | 'file';
   path: string | null;
+  /** The text that this window last saw in the file of an `own` scenario. */
+  saved?: string | undefined;
 } & ({ scenario: Scenario; problem: null } | { scenario: null; problem: string });
 
 type Consent = Pick<ScenarioStart, 'closes' | 'allowRemote'>;
@@ -66,8 +67,14 @@ export const useScenarios = <T>(select: (state: Scenarios) => T): T => useStore(
 export const nameIn = ({ lesson, name }: Scenario, language: 'en' | 'fr' | 'es'): string =>
   (lesson && lessonTextIn(lesson, language).name) ?? name;
 
-export function shownScenario({ id, text, origin, path }: Omit<ShownScenario, 'scenario' | 'problem'>): ShownScenario {
-  const base = { id, text, origin, path };
+export function shownScenario({
+  id,
+  text,
+  origin,
+  path,
+  saved = text,
+}: Omit<ShownScenario, 'scenario' | 'problem'>): ShownScenario {
+  const base = { id, text, origin, path, saved };
   try {
     return { ...base, scenario: readScenario(text, id), problem: null };
   } catch (error) {
@@ -95,15 +102,17 @@ export const isRelativePath = (project: string): boolean =>
   /^\.|[\\/]/.test(project) && !/^([\\/]|[a-z]:)/i.test(project);
 
 /** The folder that the scenario's relative paths start from; null when it is not known. */
-function folderOf({ id, path }: ShownScenario): string | null {
+export function folderOf({ id, path }: ShownScenario): string | null {
   if (path !== null) return path.replace(/[\\/][^\\/]*$/, '') || '/';
   return scenariosStore.getState().folders[id]?.trim() || null;
 }
 
-const pathIn = (folder: string | null, id: string): string | null => (folder === null ? null : `${folder}/${id}`);
+export const pathIn = (folder: string | null, id: string): string | null =>
+  folder === null ? null : `${folder}/${id}`;
 
 /** Resolves once the scenario list has loaded; null until `followScenarios` is first called. */
 let listLoaded: Promise<void> | null = null;
+export const untilListed = (): Promise<void> | null => listLoaded;
 
 /** Subscribes to scenario updates when the page is first opened. The subscription lasts until the window closes. */
 export function followScenarios(): void {
@@ -119,7 +128,7 @@ export function followScenarios(): void {
     const loading = keepFresh({
       fetch: () => getClient().call('scenarios.list', undefined),
       onValue(stored) {
-        // A later list could be older than the text in the editor.
+        // Later lists take turns with the saves, in own-scenarios.ts.
         loading.stop();
         showList(stored);
         resolve();
@@ -128,22 +137,28 @@ export function followScenarios(): void {
   });
 }
 
-function showList(stored: readonly KeptScenario[]): void {
-  const fromPanel = stored.map(({ id, text, isOwn, isTooLarge, folder }: KeptScenario) =>
-    isTooLarge
-      ? tooLargeScenario(id)
-      : shownScenario({ id, text, origin: isOwn ? 'own' : 'ready', path: pathIn(folder ?? null, id) }),
-  );
-  scenariosStore.setState(({ chosen, listed }) => ({
-    listed: [...listed.filter(({ origin }) => origin === 'file'), ...fromPanel],
-    chosen: chosen ?? fromPanel.find(({ origin }) => origin === 'ready')?.id ?? null,
-  }));
+/** An entry stays as it is if it was opened from a file, has edits that are not saved yet, or has not changed. */
+export function showList(stored: readonly KeptScenario[]): void {
+  scenariosStore.setState(({ chosen, listed }) => {
+    const local = listed.filter(({ origin, text, saved }) => origin === 'file' || text !== saved);
+    const fromPanel = stored
+      .filter(({ id }) => !local.some((shown) => shown.id === id))
+      .map(({ id, text, isOwn, isTooLarge, folder }) => {
+        if (isTooLarge) return tooLargeScenario(id);
+        const known = listed.find((shown) => shown.id === id && shown.text === text);
+        return known ?? shownScenario({ id, text, origin: isOwn ? 'own' : 'ready', path: pathIn(folder ?? null, id) });
+      });
+    return {
+      listed: [...local, ...fromPanel],
+      chosen: chosen ?? fromPanel.find(({ origin }) => origin === 'ready')?.id ?? null,
+    };
+  });
 }
 
 export const choose = (chosen: string): void => scenariosStore.setState({ chosen, isEditing: false });
 
 /** Drops the predictions and votes for a scenario, because its question may have changed. */
-function forgetAnswers(id: string): void {
+export function forgetAnswers(id: string): void {
   scenariosStore.setState(
     ({ predictions: { [id]: _prediction, ...predictions }, votes: { [id]: _votes, ...votes } }) => ({
       predictions,
@@ -244,73 +259,4 @@ async function start(shown: ShownScenario, consent: Consent): Promise<void> {
   if (started === undefined) return;
   hideAnswer(id);
   choose(id);
-}
-
-/** Generates a scenario from the actions taken on the running system, and opens it in the editor. */
-export async function recordScenario(): Promise<void> {
-  const text = await callPanel('scenarios.record', undefined);
-  if (text !== undefined) await saveNewScenario('recorded', text);
-}
-
-/**
- * Saves `text` as a new scenario and opens it in the editor. Its relative paths resolve against the open project's
- * folder.
- */
-export async function saveNewScenario(stem: string, text: string): Promise<void> {
-  followScenarios();
-  // Wait until the scenario list has loaded. It is needed to pick an unused name, and if it arrived after the save, it
-  // would overwrite the new entry.
-  await listLoaded;
-  await withErrorNotice(() => saveAs(stem, text, clusterStore.getState().snapshot.project?.folder ?? null));
-}
-
-export const duplicate = (shown: ShownScenario): Promise<void> =>
-  withErrorNotice(() => saveAs(shown.id.replace(/(-\d+)?\.ya?ml$/, ''), shown.text, folderOf(shown)));
-
-/**
- * Saves `text` under an unused name and opens it in the editor. `folder` is stored too, so that a relative project path
- * still resolves after a reload.
- */
-async function saveAs(stem: string, text: string, folder: string | null): Promise<void> {
-  const id = await freeId(stem);
-  await getClient().call('scenarios.keep', { id, text, ...(folder !== null && { folder }) });
-  show(shownScenario({ id, text, origin: 'own', path: pathIn(folder, id) }), true);
-}
-
-/** Applies an edit, and saves it if the scenario is the user's own. */
-export async function change(shown: ShownScenario, text: string): Promise<void> {
-  const next = shownScenario({ ...shown, text });
-  forgetAnswers(next.id);
-  // An invalid draft opens in the editor by itself, and must stay there once it is valid.
-  scenariosStore.setState(({ listed }) => ({
-    listed: listed.map((other) => (other.id === next.id ? next : other)),
-    isEditing: true,
-  }));
-  if (next.origin === 'own') await callPanel('scenarios.keep', { id: next.id, text });
-}
-
-/** Deletes one of the user's own scenarios. */
-export async function remove(shown: ShownScenario): Promise<void> {
-  const { id, text } = shown;
-  const folder = folderOf(shown);
-  const deleteFile = async () => {
-    await getClient().call('scenarios.remove', { id });
-    // If a new scenario has taken the name meanwhile, this one comes back under another.
-    return () => saveAs(id.replace(/\.ya?ml$/, ''), text, folder);
-  };
-  if (!(await deleteWithUndo({ name: id, remove: deleteFile }))) return;
-  scenariosStore.setState(({ listed }) => {
-    const remaining = listed.filter((other) => other.id !== id);
-    return { listed: remaining, chosen: remaining[0]?.id ?? null, isEditing: false };
-  });
-}
-
-/** Finds an unused ID. Refetches the list, so as not to overwrite a scenario that another window just saved. */
-async function freeId(stem: string): Promise<string> {
-  const stored = await getClient().call('scenarios.list', undefined);
-  const taken = new Set([...stored, ...scenariosStore.getState().listed].map(({ id }) => id));
-  for (let number = 1; ; number += 1) {
-    const id = `${stem}${number === 1 ? '' : `-${number}`}.yaml`;
-    if (!taken.has(id)) return id;
-  }
 }
