@@ -63,6 +63,20 @@ test('pages, the palette and nodes work with the keyboard alone', async ({ windo
     await expect(page.getByRole('main')).toBeFocused();
   });
 
+  await test.step('a node’s name selects it, also when it is selected already', async () => {
+    for (let round = 0; round < 2; round += 1) {
+      await page.keyboard.press('Control+k');
+      await expect(palette).toBeFocused();
+      await page.keyboard.type('master');
+      await expect(page.locator('[data-palette] [data-action]')).toHaveText(['master']);
+      await page.keyboard.press('Enter');
+      await expect(palette).toBeHidden();
+      await expect(inspector.panel.getByRole('heading', { name: 'master' })).toBeVisible();
+    }
+    await page.keyboard.press('Escape');
+    await expect(inspector.panel).toBeHidden();
+  });
+
   await test.step('the palette also opens while typing an expression', async () => {
     await calculator.form.getByRole('textbox', { name: 'Expression' }).focus();
     await page.keyboard.press('Control+k');

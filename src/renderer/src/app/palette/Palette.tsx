@@ -11,7 +11,7 @@ import { PAGES, pagesFor } from '../pages.ts';
 import { openPage } from '../../shared/stores/navigation-store.ts';
 import { useCluster } from '../../shared/stores/cluster-store.ts';
 import { paletteStore } from '../../shared/stores/palette-store.ts';
-import { findIn, hasWords } from './find.ts';
+import { findIn, matches } from './find.ts';
 import { useTypeAhead } from './use-type-ahead.ts';
 import { selectNodes, useSelection } from '../../shared/stores/selection-store.ts';
 
@@ -40,16 +40,15 @@ function selectionItems(nodes: readonly NodeSnapshot[]): Item[] {
 
 const isSingleton = ({ role }: NodeSnapshot): boolean => role === 'master' || role === 'headnode';
 
-/** Per-node commands such as `kill worker-2`, listed only for a non-empty query. */
+/** Per-node commands such as `kill worker-2`, listed once their verb is typed. */
 function nodeItems(nodes: readonly NodeSnapshot[], query: string): Item[] {
-  if (query.trim() === '') return [];
   const items: Item[] = [];
   // Enter runs the first match, so rank the master and headnode last to avoid killing them by accident.
   const sorted = nodes.toSorted((a, b) => Number(isSingleton(a)) - Number(isSingleton(b)));
   for (const node of sorted) {
     for (const { action } of availableActions([node])) {
       const label = `${t(action.label)} ${node.node}`;
-      if (!hasWords(label, query)) continue;
+      if (!matches(label, query, true)) continue;
       const onClick = (): void => fireAndForget(action.perform([node.node]));
       items.push({ id: `${action.id}-${node.node}`, label, description: t(action.hint, { count: 1 }), onClick });
       if (items.length === NODE_COMMANDS_MAX) return items;
@@ -66,30 +65,33 @@ export function Palette() {
   const groups = useMemo(() => {
     const { nodes } = snapshot;
     const chosen = nodes.filter(({ node }) => selected.includes(node));
-    return [
-      { group: t('inspector.label'), actions: selectionItems(chosen) },
-      { group: t('bar.label'), actions: appItems(snapshot, 'cluster') },
-      { group: t('palette.actions'), actions: nodeItems(nodes, query) },
-      {
-        group: t('topology.nodes'),
-        actions: nodes.map(({ node }) => ({ id: `node-${node}`, label: node, onClick: () => selectNodes([node]) })),
-      },
-      {
-        group: t('rail.label'),
-        actions: pagesFor(snapshot.project !== null).map((page) => ({
-          id: `page-${page}`,
-          label: t(PAGES[page].name),
-          onClick: () => openPage(page),
-        })),
-      },
-      { group: t('topology.view'), actions: appItems(snapshot, 'view') },
-    ].filter(({ actions }) => actions.length > 0);
+    const named = {
+      group: t('topology.nodes'),
+      actions: nodes.map(({ node }) => ({ id: `node-${node}`, label: node, onClick: () => selectNodes([node]) })),
+    };
+    const pages = {
+      group: t('rail.label'),
+      actions: pagesFor(snapshot.project !== null).map((page) => ({
+        id: `page-${page}`,
+        label: t(PAGES[page].name),
+        onClick: () => openPage(page),
+      })),
+    };
+    const acting = [
+      { group: t('inspector.label'), acts: true, actions: selectionItems(chosen) },
+      { group: t('bar.label'), acts: true, actions: appItems(snapshot, 'cluster') },
+      { group: t('palette.actions'), acts: true, actions: nodeItems(nodes, query) },
+    ];
+    const view = { group: t('topology.view'), actions: appItems(snapshot, 'view') };
+    // Enter takes the first entry, so what only finds comes first. Without a query, many nodes would hide the actions.
+    const ordered = query.trim() === '' ? [pages, ...acting, named, view] : [named, pages, ...acting, view];
+    return ordered.filter(({ actions }) => actions.length > 0);
   }, [snapshot, selected, query]);
   return (
     <Spotlight
       store={paletteStore}
       onSpotlightClose={typeAhead.discard}
-      actions={groups}
+      actions={findIn(groups, '')}
       filter={(typed) => findIn(groups, typed)}
       query={query}
       onQueryChange={setQuery}
