@@ -6,6 +6,8 @@ const WINDOWS = [
   'C:\\Program Files\\Docker\\Docker\\resources\\bin',
   'C:\\Program Files\\Docker\\cli-plugins',
   'C:\\Program Files\\Rancher Desktop\\resources\\resources\\win32\\bin',
+  // It has the `sh` for the scripts of findings.
+  'C:\\Program Files\\Git\\bin',
 ];
 const UNIX = [
   '/usr/local/bin',

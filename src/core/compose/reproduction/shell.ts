@@ -5,8 +5,12 @@ export const MARKER = '\0';
 
 export const quote = (text: string): string => `'${text.replaceAll("'", String.raw`'\''`)}'`;
 
-/** Easier to read for SQL, which has many single quotes. */
-export const doubleQuote = (text: string): string => `"${text.replaceAll(/["$`\\]/g, '\\$&')}"`;
+/** As `word`, but easier to read for SQL, which has many single quotes. */
+export const doubleQuote = (text: string): string =>
+  `"${text
+    .split(MARKER)
+    .map((part, index) => (index % 2 === 1 ? `\${${part}}` : part.replaceAll(/["$`\\]/g, '\\$&')))
+    .join('')}"`;
 
 export const variable = (name: string): string => `${MARKER}${name}${MARKER}`;
 

@@ -2,7 +2,7 @@
 import { execFile } from 'node:child_process';
 import type { Reproduction } from '#contract/sandbox-schema.ts';
 import { Requests, urlVariableOf } from '#core/compose/reproduction/requests.ts';
-import { SCRIPT_EXIT, scriptOf } from '#core/compose/reproduction/script.ts';
+import { SCRIPT_EXIT, scriptOf, type Setting } from '#core/compose/reproduction/script.ts';
 import { quote } from '#core/compose/reproduction/shell.ts';
 import { isPlainText, stepsFor, withOtherRecords, type Steps } from '#core/compose/reproduction/steps.ts';
 import { subjectsOf, type Subject } from '#core/compose/reproduction/subjects.ts';
@@ -22,6 +22,7 @@ export type Findings = { experiments: Experiments; rows: readonly WriteRow[]; wr
 type Site = {
   stores: TrackedStores;
   nodes: readonly NodeSnapshot[];
+  project: Setting['project'];
   /** The state that the user's project has. */
   state: number;
   /** Its `docker` commands reach the copy. */
@@ -84,7 +85,12 @@ function* draftsOf(
   for (const steps of [...stepsFor(history, noted, sent)].flatMap((one) => [...apart(one), one])) {
     const all = [...steps.setup, ...sent];
     const requests = new Requests(history, steps, sent);
-    const setting = { ...said, urls: urlsOf(all, site.nodes, 'original'), settleMs: settleMsOf(experiments) };
+    const setting = {
+      ...said,
+      project: site.project,
+      urls: urlsOf(all, site.nodes, 'original'),
+      settleMs: settleMsOf(experiments),
+    };
     const secrets = requests.secrets.map(({ name, value }) => [name, value] as const);
     const PGPASSWORD = site.stores.accessOf(subject.store)?.password;
     const own = Object.fromEntries([...secrets, ...urlsOf(all, site.nodes, 'host')]);
@@ -100,6 +106,7 @@ async function psqlOf(store: string, { stores, env, signal }: Site): Promise<str
   const { service = store, port = 0, user = 'postgres', home } = stores.accessOf(store) ?? {};
   const exec = `docker compose exec -T -e PGPASSWORD ${quote(service)}`;
   const { code, output } = await runShell(`${exec} sh -c ${quote(FIND_PSQL)} </dev/null`, env, signal);
+  if (code === 'ENOENT') return { reason: message('resilience.script.no-shell') };
   return code === 0 && output.endsWith('psql')
     ? `${exec} ${quote(output)} -w -h 127.0.0.1 -p ${port} -U ${quote(user)} -d ${quote(home ?? user)}`
     : { reason: message('resilience.script.no-client', { service, reason: output || 'not found' }) };

@@ -13,6 +13,7 @@ import type { ClusterSnapshot } from '#core/shared/state/cluster-snapshot.ts';
 import { throwUsageError } from '#core/shared/input/parse-values.ts';
 import { Latest } from '../../shared/latest.ts';
 import { lockForRun } from '../../shared/store/project-lock.ts';
+import { toolFolders, withFolders } from '../../shared/tool-folders.ts';
 import type { ProjectSession } from '../project/project-session.ts';
 import { awaitReady } from '../resilience/await-ready.ts';
 import type { LearningService } from '../resilience/learning-service.ts';
@@ -165,11 +166,20 @@ export class SandboxService {
     const { stores, journey, findings, closing } = tracked;
     const client = this.#dependencies.connect();
     const snapshot = await client.call('cluster.picture', undefined).finally(() => client.close());
-    const [env, lastState] = [scriptEnvironment(await copy.scripts(), process.env), await journey.end()];
+    const env = scriptEnvironment(await copy.scripts(), withFolders(process.env, toolFolders()));
+    const lastState = await journey.end();
     const signal = AbortSignal.any([closing.signal, ...(cancelled ? [cancelled] : [])]);
     const releaseLock = lockForRun(snapshot);
     try {
-      return await reproduce(key, findings, { stores, nodes: snapshot.nodes, state: journey.initial, env, signal });
+      const project = snapshot.project?.needsName ? snapshot.project.name : null;
+      return await reproduce(key, findings, {
+        stores,
+        nodes: snapshot.nodes,
+        project,
+        state: journey.initial,
+        env,
+        signal,
+      });
     } finally {
       await stores.restore(lastState).catch(() => undefined);
       releaseLock();

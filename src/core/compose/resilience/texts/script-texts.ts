@@ -18,6 +18,11 @@ export const scriptTexts: Record<ResilienceMessage['text'], Text> = {
     'ses requêtes n’ont pas été apprises, sont trop nombreuses, ou ont un corps volumineux ou binaire',
     'sus peticiones no se aprendieron, son demasiadas o tienen un cuerpo grande o binario',
   ],
+  'resilience.script.no-shell': [
+    'sh is not installed. On Windows, Git has one',
+    'sh n’est pas installé. Sous Windows, Git en fournit un',
+    'sh no está instalado. En Windows, Git incluye uno',
+  ],
   'resilience.script.no-client': [
     'psql could not be run in {service}: {reason}',
     'psql n’a pas pu être lancé dans {service} : {reason}',
