@@ -13,14 +13,15 @@ import { reportHtml } from '#core/compose/resilience/formats/report-html.ts';
 import { reportJson } from '#core/compose/resilience/formats/report-json.ts';
 import { reportJunit } from '#core/compose/resilience/formats/report-junit.ts';
 import { reportMarkdown } from '#core/compose/resilience/formats/report-markdown.ts';
-import { fixLine, unconfirmedLine, reportText } from '#core/compose/resilience/formats/report-text.ts';
+import { fixLine, unconfirmedLine } from '#core/compose/resilience/formats/heading.ts';
+import { reportText } from '#core/compose/resilience/formats/report-text.ts';
 import type { ResilienceReport } from '#core/compose/resilience/result/report.ts';
 import { englishText, joinMessages } from '#core/compose/resilience/texts/texts.ts';
 import { EXIT, type ExitCode } from '../../shared/command-line/exit.ts';
 import type { CommandPorts } from '../../shared/command-line/ports.ts';
 import type { CheckCommand } from './resilience-check-command.ts';
 import { offerLines } from './resilience-offer.ts';
-import { checkOutput, withFile } from '../../shared/command-line/user-files.ts';
+import { withFile } from '../../shared/command-line/user-files.ts';
 import { saveBaseline, waysToPass, type BaselineOptions } from './resilience-baseline.ts';
 
 export type OutputOptions = BaselineOptions & { report?: string; junit?: string; verbose?: true; json?: true };
@@ -29,7 +30,6 @@ export type PrintReport = (report: ResilienceReport, run?: Pick<ResilienceRun, '
 
 const WIDTH = 110;
 
-/** Checks the output files at once, so that an unusable one is refused before the run. Throws `bad-usage`. */
 export function reportPrinter(
   ports: CommandPorts,
   options: OutputOptions,
@@ -38,7 +38,6 @@ export function reportPrinter(
 ): PrintReport {
   const shown = { command: terminal, missing, folder: path.join(process.cwd(), path.sep) };
   const { baseline: file = '', report: page, junit, json, verbose: isVerbose = false } = options;
-  for (const output of [page, junit]) checkOutput(output);
   return (report, { outputs, offer } = { outputs: {} }) => {
     const { baseline, acceptsAll, remark } = saveBaseline(options, loaded, report);
     const comparison = baseline && compareWithBaseline(baseline, report);
@@ -87,7 +86,9 @@ export function reportPrinter(
     if (junit !== undefined) withFile(junit, () => writeFileSync(junit, reportJunit(gate)));
     if (page !== undefined) {
       const isMarkdown = /\.(?:md|markdown)$/i.test(page);
-      const content = isMarkdown ? reportMarkdown(gate, command) : reportHtml(report, command, [...fixed, ...compared]);
+      const content = isMarkdown
+        ? reportMarkdown(gate, command)
+        : reportHtml(report, command, [...fixed, ...compared], outcome);
       withFile(page, () => writeFileSync(page, content));
     }
     return EXIT[outcome];

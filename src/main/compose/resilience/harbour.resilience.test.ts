@@ -49,10 +49,7 @@ describe('a project with shared namespaces', { timeout: RUN_LIMIT_MS }, () => {
     expect(connections.find(({ from, port }) => from === 'radio' && port === 8001)?.open).toBe(1);
   });
 
-  test.each([
-    ['stopped', 'inconclusive'],
-    ['aborted', 'failed'],
-  ] as const)('a run that is %s during its fault gives no verdict', async (end, outcome) => {
+  test.each(['stopped', 'aborted'])('a run that is %s during its fault gives no verdict', async (end) => {
     const stop = new AbortController();
     const running = harbour.report(['site → gate'], ['hung'], { signal: stop.signal });
     await Promise.race([running, expect.poll(async () => (await picture()).faults).toHaveLength(1)]);
@@ -70,6 +67,6 @@ describe('a project with shared namespaces', { timeout: RUN_LIMIT_MS }, () => {
     }
     const report = await running;
     expect(report).toMatchObject({ end, leftWorking: true, rows: [{ cells: [] }] });
-    expect([outcomeOf(report, null), (await picture()).faults]).toEqual([outcome, []]);
+    expect([outcomeOf(report, null), (await picture()).faults]).toEqual(['inconclusive', []]);
   });
 });

@@ -130,7 +130,8 @@ test.each([
   [{}, 'done'],
   [{ leftWorking: null }, 'done'],
   [{ end: 'stopped' }, 'inconclusive'],
-  [{ end: 'aborted' }, 'failed'],
+  [{ end: 'aborted' }, 'inconclusive'],
+  [{ end: 'aborted', leftWorking: false }, 'failed'],
   [{ end: 'stopped', leftWorking: false }, 'failed'],
   [{ leftWorking: false }, 'failed'],
 ] as const)('a run with passing cells and %j is %s', (change, outcome) => {

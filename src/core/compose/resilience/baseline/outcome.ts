@@ -1,6 +1,7 @@
 /** The overall result of a run, from which its exit code follows. Pure. */
 import type { BaselineComparison } from './baseline.ts';
 import { isExcluded } from '../experiments/model/write-row.ts';
+import { unconfirmedIn } from '../result/comparison.ts';
 import { coverageOf } from '../result/coverage.ts';
 import { invalidatesRun } from '../facts/preflight.ts';
 import { certainFindingsOf, writesWithoutVerdict } from '../result/open-results.ts';
@@ -11,7 +12,7 @@ export type Outcome = 'done' | 'failed' | 'inconclusive';
 const hasNote = ({ notes }: ResilienceReport, name: string): boolean =>
   notes.some(({ text }) => text === `resilience.${name}`);
 
-const hasFailed = ({ leftWorking, end }: ResilienceReport): boolean => leftWorking === false || end === 'aborted';
+const hasFailed = ({ leftWorking }: ResilienceReport): boolean => leftWorking === false;
 
 /** There may be more shards than writes. */
 const isEmptyShard = ({ sandbox, writes = [], faults, end }: ResilienceReport): boolean =>
@@ -27,6 +28,7 @@ export function isComplete(report: ResilienceReport): boolean {
   return !(
     hasFailed(report) ||
     end === 'stopped' ||
+    end === 'aborted' ||
     coverageOf(report).judged === 0 ||
     // A request that got no response, or whose credentials were rejected, has tested nothing.
     requests.some(invalidatesRun) ||
@@ -46,7 +48,7 @@ export function outcomeOf(report: ResilienceReport, comparison: BaselineComparis
   // A smoke test that has failed may not have reached all of its writes. A baseline knows them.
   const hasGaps =
     comparison === null
-      ? writesWithoutVerdict(report).length > 0 ||
+      ? writesWithoutVerdict(report).length + unconfirmedIn(report).length > 0 ||
         ['no-store', 'command-failed'].some((name) => hasNote(report, `write.${name}`))
       : comparison.notCompared.length + comparison.untested.length > 0 || comparison.compared === 0;
   return hasGaps || !isComplete(report) ? 'inconclusive' : 'done';

@@ -10,12 +10,12 @@ import { differenceRows } from '../experiments/report/difference-rows.ts';
 import { storedTables } from '../legacy/stored-tables.ts';
 import type { FaultName } from '../recording/events.ts';
 import { describeCell, type Cell, type CellState } from '../claims/cell.ts';
-import { edgeLabel, headlineOf, notesOf, unseenLines, untestedFindingsOf, untestedLines } from '../result/coverage.ts';
+import { edgeLabel, notesOf, unseenLines, untestedLines } from '../result/coverage.ts';
 import { outcomeOf } from '../baseline/outcome.ts';
 import { checkOptions, findingRows } from './finding-rows.ts';
 import type { Finding } from '../result/finding.ts';
 import { findingsOf } from '../result/findings.ts';
-import { retestLines } from './report-text.ts';
+import { headingOf, type Heading } from './heading.ts';
 import { WRITE_LEGEND, signLines, writeTable } from './write-table.ts';
 import { connectionFaultsOf, faultsOf, type ReportedWeakness, type ResilienceReport } from '../result/report.ts';
 import { englishText, joinMessages } from '../texts/texts.ts';
@@ -29,20 +29,27 @@ const STATES: Record<CellState, { name: string; className: string }> = {
   unclear: { name: 'Inconclusive', className: 'inconclusive' },
 };
 
+const TONES: Record<Heading['verdict'], string> = {
+  passed: 'pass',
+  'weak spots remain': 'fail',
+  failed: 'fail',
+  inconclusive: 'inconclusive',
+};
+
 const TIME = new Intl.DateTimeFormat('en-GB', { dateStyle: 'long', timeStyle: 'short', timeZone: 'UTC' });
 const STYLE = `<style>td{vertical-align:top;overflow-wrap:anywhere}table{table-layout:fixed;margin:8px 0}
 dl{display:grid;grid-template-columns:48px minmax(0,1fr);gap:6px 16px}dt{color:var(--dim)}dd,dd>p,dd>table{margin:0}</style>`;
 
 /** `command` repeats the run. `comparison` holds the lines that compare it with a baseline. */
-export function reportHtml(report: ResilienceReport, command: string, comparison: readonly string[] = []): string {
+export function reportHtml(
+  report: ResilienceReport,
+  command: string,
+  comparison: readonly string[] = [],
+  outcome = outcomeOf(report, null),
+): string {
   const { project, startedAtMs, rows, services = [], requests = [] } = report;
   const findings = findingsOf(report);
-  const tone =
-    findings.length + untestedFindingsOf(report).length > 0
-      ? 'fail'
-      : outcomeOf(report, null) === 'done'
-        ? 'pass'
-        : 'inconclusive';
+  const { verdict, headline, retest } = headingOf(report, outcome);
   const title = `Resilience of ${project}`;
   const remarks = [...unseenLines(report), ...untestedLines(report), ...notesOf(report).map(englishText)].map((line) =>
     paragraph(`${line}.`),
@@ -53,10 +60,10 @@ export function reportHtml(report: ResilienceReport, command: string, comparison
   const [head, ...writes] = writeTable(report);
   return htmlPage(title, [
     STYLE,
-    `<h1>${escapeText(title)}</h1>`,
+    `<h1>${escapeText(title)}: ${verdict}</h1>`,
     `<p class="none">${TIME.format(startedAtMs)} UTC</p>`,
-    `<p class="verdict ${tone}">${escapeText(headlineOf(report))}</p>`,
-    ...[...new Set([...retestLines(report), ...comparison])].map(paragraph),
+    `<p class="verdict ${TONES[verdict]}">${escapeText(headline)}</p>`,
+    ...[...new Set([...retest, ...comparison])].map(paragraph),
     ...findings.map((group, index) => findingHtml(report, group, index + 1, command)),
     head === undefined
       ? ''

@@ -9,7 +9,7 @@ import { message } from '../message.ts';
 import { describeCell, type Cell } from '../claims/cell.ts';
 import { fixesOf, unconfirmedIn } from '../result/comparison.ts';
 import { coverageOf, summaryOf } from '../result/coverage.ts';
-import { fixLine, unconfirmedLine } from './report-text.ts';
+import { fixLine, unconfirmedLine } from './heading.ts';
 import { findingsOf } from '../result/findings.ts';
 import { remedyOf } from '../result/remedy.ts';
 import { weaknessesOf, type ResilienceReport } from '../result/report.ts';

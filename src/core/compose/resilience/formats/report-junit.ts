@@ -4,10 +4,11 @@
  */
 import { escapeText } from '../../../shared/html-page.ts';
 import { describeCell, isInconclusive } from '../claims/cell.ts';
-import { edgeLabel, headlineOf } from '../result/coverage.ts';
+import { edgeLabel } from '../result/coverage.ts';
 import { isAbout, type Gate } from '../baseline/gate.ts';
 import type { BaselineDifference } from '../baseline/baseline.ts';
-import { hasVerdict } from '../experiments/model/write-row.ts';
+import { hasVerdict, isUnconfirmed } from '../experiments/model/write-row.ts';
+import { headingOf } from './heading.ts';
 import { writeCellText } from './write-table.ts';
 import { certainFindingsOf, writesWithoutVerdict } from '../result/open-results.ts';
 import { checksOf, weakSpotKey } from '../result/report.ts';
@@ -44,7 +45,15 @@ function casesOf({ report, outcome, comparison, remarks }: Gate): Case[] {
       const isAboutCell = ({ edge, fault }: BaselineDifference): boolean => edge === subject && fault === cell.fault;
       if (notCompared.some(isAboutCell)) return [];
       const hasFailed = worse.some(isAboutCell) || (unaccepted.length > 0 && cell.state === 'weak');
-      const result = hasFailed ? 'failure' : hasVerdict(cell) ? 'passed' : cell.state === 'none' ? 'skipped' : unjudged;
+      const result = hasFailed
+        ? 'failure'
+        : hasVerdict(cell)
+          ? isUnconfirmed(cell)
+            ? 'skipped'
+            : 'passed'
+          : cell.state === 'none'
+            ? 'skipped'
+            : unjudged;
       return { subject, name: cell.fault, result, text: writeCellText(cell) };
     });
     return reason ? [{ subject, name: 'write', result: unjudged, text: englishText(reason) }, ...cases] : cases;
@@ -55,7 +64,10 @@ function casesOf({ report, outcome, comparison, remarks }: Gate): Case[] {
     result: 'error',
     text: englishText(said),
   }));
-  const text = [`${headlineOf(report)}.`, ...remarks, ...report.notes.map((note) => `${englishText(note)}.`)].join(' ');
+  const { headline, retest } = headingOf(report, outcome);
+  const text = [`${headline}.`, ...retest, ...remarks, ...report.notes.map((note) => `${englishText(note)}.`)].join(
+    ' ',
+  );
   return [{ subject: report.project, name: 'run', result: RESULTS[outcome], text }, ...writes, ...checks, ...missing];
 }
 

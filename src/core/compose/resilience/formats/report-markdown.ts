@@ -2,9 +2,10 @@
 import { edgeText } from '../edge.ts';
 import type { BaselineDifference } from '../baseline/baseline.ts';
 import { describeCell, isInconclusive } from '../claims/cell.ts';
-import { edgeLabel, headlineOf, notesOf, unseenLines, untestedLines } from '../result/coverage.ts';
+import { edgeLabel, notesOf, unseenLines, untestedLines } from '../result/coverage.ts';
 import { newKindsIn, sortWeakSpots, type Gate } from '../baseline/gate.ts';
 import { checkOptions, findingRows } from './finding-rows.ts';
+import { headingOf } from './heading.ts';
 import type { Finding } from '../result/finding.ts';
 import { trafficFindingsOf } from '../result/findings.ts';
 import { checksOf } from '../result/report.ts';
@@ -12,7 +13,6 @@ import { writeFindingsOf } from '../result/write-findings.ts';
 import { writeCheckLines, writeTable } from './write-table.ts';
 import { englishText, joinMessages } from '../texts/texts.ts';
 
-const OUTCOMES: Record<Gate['outcome'], string> = { done: 'passed', failed: 'failed', inconclusive: 'inconclusive' };
 /** What GitHub turns into a link, a mention, a reference or an emoji even if it is escaped. */
 const AUTOLINKED = /@|:\/\/|www\.|#\d|\bGH-\d|:[\w+-]+:/i;
 
@@ -43,6 +43,7 @@ const differenceItem = ({ edge, fault, said }: BaselineDifference): string =>
 /** `command` repeats the run. */
 export function reportMarkdown(gate: Gate, command: string): string {
   const { report, outcome, comparison, remarks } = gate;
+  const { verdict, headline, retest } = headingOf(report, outcome);
   const { added, known } = sortWeakSpots(gate);
   const differences = [...(comparison?.worse ?? []), ...(comparison?.added ?? [])].filter(
     (one) => newKindsIn(one).length > 0,
@@ -71,8 +72,9 @@ export function reportMarkdown(gate: Gate, command: string): string {
   const notes = [...unseenLines(report), ...untestedLines(report), ...notesOf(report).map(englishText)];
   const otherwiseWorse = (comparison?.worse ?? []).filter((one) => newKindsIn(one).length === 0);
   const blocks = [
-    `## Resilience of ${plain(report.project)}: ${OUTCOMES[outcome]}`,
-    plain([`${headlineOf(report)}.`, ...remarks].join(' ')),
+    `## Resilience of ${plain(report.project)}: ${verdict}`,
+    plain([`${headline}.`, ...remarks].join(' ')),
+    ...retest.map(plain),
     ...section(
       comparison === null ? 'Weak spots' : 'New weak spots',
       [...addedWrites, ...trafficFindingsOf(report, added)].map(advised),

@@ -1,12 +1,9 @@
 /** Renders a report for a terminal: the findings first, then what the requests depend on, and what was not tested. Pure. */
 import { sequenceInEnglish } from '../../../shared/sequence/texts.ts';
-import { edgeText } from '../edge.ts';
 import { isEvaluated, isFailing } from '../facts/operations.ts';
 import { requestLines } from '../facts/preflight.ts';
 import { describeCell, isInconclusive, type Cell, type CellState } from '../claims/cell.ts';
-import { fixesOf, unconfirmedIn } from '../result/comparison.ts';
-import type { Fix, Unconfirmed } from '../result/fix.ts';
-import { edgeLabel, headlineOf, notesOf, unseenLines, untestedFindingsOf, untestedLines } from '../result/coverage.ts';
+import { edgeLabel, headlineOf, notesOf, unseenLines, untestedLines } from '../result/coverage.ts';
 import { raceTable } from '../legacy/stored-tables.ts';
 import type { Finding } from '../result/finding.ts';
 import { findingsOf } from '../result/findings.ts';
@@ -14,6 +11,7 @@ import { checksOf, resultsWithout, type ResilienceReport } from '../result/repor
 import { englishText, joinMessages } from '../texts/texts.ts';
 import { GAP } from './credentials.ts';
 import { checkOptions, findingRows, ignoreOffer, logTexts, type RowOptions } from './finding-rows.ts';
+import { retestLines } from './heading.ts';
 import { WRITE_LEGEND, signLines, writeTable } from './write-table.ts';
 
 /** Requests may be slower, or fail cleanly, while a dependency is down. That is no weak spot. */
@@ -77,21 +75,6 @@ function writeLines(report: ResilienceReport, { width, isVerbose }: TextOptions)
 
 const joinSections = (sections: readonly string[][]): string =>
   sections.flatMap((lines) => (lines.length === 0 ? [] : lines.join('\n'))).join('\n\n');
-
-export const fixLine = ({ edge, fault, now, was }: Fix): string =>
-  `Fixed: ${edgeText(edge)}, ${fault}: ${englishText(now)} (was: ${englishText(was)}).`;
-
-export const unconfirmedLine = ({ edge, fault, was, reason }: Unconfirmed): string =>
-  `Fix not confirmed: ${edgeText(edge)}, ${fault}: ${englishText(reason)} (was: ${englishText(was)}).`;
-
-/** What became of the weak spots of the run before. */
-export const retestLines = (report: ResilienceReport): string[] => [
-  ...fixesOf(report).map(fixLine),
-  ...unconfirmedIn(report).map(unconfirmedLine),
-  ...untestedFindingsOf(report)
-    .filter(({ writes }) => !unconfirmedIn(report).some(({ edge }) => writes?.requests.includes(edge.from)))
-    .map(({ title, seen }) => `Not tested again: ${englishText(title)}: ${joinMessages(seen.slice(0, 1))}.`),
-];
 
 const cellText = (cell: Cell): string => joinMessages(describeCell(cell));
 

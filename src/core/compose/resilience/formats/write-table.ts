@@ -1,6 +1,6 @@
 /** The table of a sandbox's writes in English, which the terminal, Markdown and HTML share. Pure. */
 import { listOf } from '../experiments/model/names.ts';
-import { isExcluded, type WriteCell, type WriteRow } from '../experiments/model/write-row.ts';
+import { isExcluded, isUnconfirmed, type WriteCell, type WriteRow } from '../experiments/model/write-row.ts';
 import type { WriteFault } from '../recording/experiment-events.ts';
 import type { ResilienceReport } from '../result/report.ts';
 import { englishText, joinMessages } from '../texts/texts.ts';
@@ -16,7 +16,7 @@ export const writeCellText = ({ said, weaknesses }: WriteCell): string =>
 
 export const signOf = ({ cells }: WriteRow, fault: WriteFault): string => {
   const cell = cells.find((one) => one.fault === fault);
-  return cell === undefined ? ' ' : SIGNS[cell.state];
+  return cell === undefined ? ' ' : SIGNS[isUnconfirmed(cell) ? 'unclear' : cell.state];
 };
 
 /** The stores' names are left out, to keep a row short. */

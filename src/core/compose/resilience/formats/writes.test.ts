@@ -13,7 +13,6 @@ import { replay } from '../result/build-report.ts';
 import type { Proof } from '../legacy/stored-results.ts';
 import type { Cell } from '../claims/cell.ts';
 import { causesOf } from '../result/causes.ts';
-import { withFixes } from '../result/comparison.ts';
 import { headlineOf } from '../result/coverage.ts';
 import { findingsOf } from '../result/findings.ts';
 import { writesWithoutVerdict } from '../result/open-results.ts';
@@ -23,53 +22,11 @@ import { reportHtml } from './report-html.ts';
 import { reportJson } from './report-json.ts';
 import { reportJunit } from './report-junit.ts';
 import { reportMarkdown } from './report-markdown.ts';
-import { reportText, retestLines } from './report-text.ts';
+import { reportText } from './report-text.ts';
 import { signLines } from './write-table.ts';
+import { notesOf, reportOf, REQUESTS, type Defects } from './writes.testing.ts';
 import type { Finding } from '../result/finding.ts';
-import { FAULT_NAMES } from '../recording/events.ts';
 
-type Defects = {
-  losesFeed?: boolean;
-  hasFeed?: boolean;
-  keepsName?: boolean;
-  isFlaky?: boolean;
-  only?: number;
-  namesLast?: boolean;
-};
-const REQUESTS = ['POST web:80/issues', 'POST web:80/comments', 'PATCH web:80/user', 'POST web:80/repos'];
-
-/** Three writes add a row to `feed`, and the fourth cannot be repeated. */
-function notesOf({ losesFeed, hasFeed = true, keepsName, isFlaky, only, namesLast }: Defects = {}): Notes {
-  const notes = new Notes(
-    REQUESTS.map((request) => ({ request, appended: ['db: feed'] })),
-    { faults: ['cut'] },
-  );
-  const own = [
-    inserted('issues', { id: 1 }),
-    inserted('comments', { id: 1 }),
-    updated('users', { id: 1, name: 'Ada' }, { name: 'Grace' }),
-  ];
-  for (const [write, row] of own.entries()) {
-    if (only !== undefined && only !== write) {
-      notes.record({ type: 'write-untested', atMs: 0, write, reason: message('resilience.write.untested.excluded') });
-      continue;
-    }
-    const feed = hasFeed ? [inserted('feed', { id: 1 })] : [];
-    const rows = [...(keepsName && write === 2 ? [] : [row]), ...(losesFeed && write < 2 ? [] : feed)];
-    const cut = { write, sent: [write], action: at('cut-before', call('INSERT feed')) };
-    notes.learn(write, { rows: [row, ...feed] }).run(cut, { rows });
-    notes.run(cut, { rows: isFlaky ? [row, ...feed] : rows });
-    notes.run({ write, sent: [write] }, { rows: [row, ...feed] });
-    notes.record({ type: 'write-tested', atMs: 0, write, fault: 'cut' });
-  }
-  const isChosen = only === undefined || namesLast;
-  const reason = message(`resilience.write.untested.${isChosen ? 'rejected' : 'excluded'}`, { status: 409 });
-  notes.record({ type: 'write-untested', atMs: 0, write: 3, reason });
-  notes.record({ type: 'ended', atMs: 60_000, end: 'complete', leftWorking: null });
-  return notes;
-}
-
-const reportOf = (defects?: Defects): ResilienceReport => replay(notesOf(defects).events);
 const compare = (before: Defects, now: Defects) => {
   const report = reportOf(now);
   const comparison = compareWithBaseline(
@@ -237,42 +194,6 @@ test('values appear in the terminal, and in no file', () => {
   for (const file of files) expect(file).toContain('users');
   for (const file of [...files, recording, baselineText(report)]) expect(file).not.toMatch(/Ada|Grace/);
   expect(replay(parseRecording(recording, 'r'))).toEqual(report);
-});
-
-describe('a retest', () => {
-  const lines = (...runs: Defects[]) =>
-    retestLines(runs.map(reportOf).reduce((previous, next) => withFixes(previous, next))).map((line) =>
-      line.replace(/, cut.*/, ''),
-    );
-
-  test('says which writes are fixed, also one after the other', () => {
-    expect(lines({ losesFeed: true }, { only: 0 })).toEqual([
-      `Fixed: ${REQUESTS[0]}`,
-      expect.stringMatching(`^Not tested again: .*${REQUESTS[1]}`),
-    ]);
-    expect(lines({ losesFeed: true }, { only: 0 }, { only: 1 })).toEqual([`Fixed: ${REQUESTS[1]}`]);
-    expect(lines({ losesFeed: true }, { losesFeed: true })).toEqual([]);
-  });
-
-  test('says which findings are still there, and never "No weak spots" beside an open one', () => {
-    const first = reportOf({ losesFeed: true });
-    const again = withFixes(first, reportOf({ losesFeed: true, keepsName: true }));
-    expect(findingsOf(again).map(({ isKnown }) => isKnown)).toEqual([false, true]);
-    const narrow = withFixes(first, reportOf({ only: 2 }));
-    expect(headlineOf(narrow)).toMatch(/^1 earlier weak spot is still open; this run has found no other;/);
-    expect(reportHtml(narrow, '')).toContain('class="verdict fail"');
-  });
-
-  test('forgets the weak spot of a route that is gone, but only in a run of everything', () => {
-    const without = { ...reportOf(), writes: [] };
-    const runs = [without, { ...without, faults: [...FAULT_NAMES] }];
-    const open = runs.map((run) => withFixes(reportOf({ keepsName: true }), run).sandbox?.earlier?.length);
-    expect(open).toEqual([1, 0]);
-  });
-
-  test('does not call a table fixed that is now never written', () => {
-    expect(lines({ losesFeed: true }, { hasFeed: false, only: 0 })).toEqual([`Fix not confirmed: ${REQUESTS[0]}`]);
-  });
 });
 
 describe('a baseline', () => {

@@ -9,6 +9,7 @@ import { CONNECTION_FAULTS, type AnyFault, type FaultName } from '../recording/e
 import { WRITE_FAULTS } from '../recording/experiment-events.ts';
 import { isInconclusive, unseenIn } from '../claims/cell.ts';
 import { causesOf } from './causes.ts';
+import { unconfirmedIn } from './comparison.ts';
 import { checksOf, connectionFaultsOf, faultsOf, weaknessesOf, type ResilienceReport } from './report.ts';
 import { writeFindingsOf } from './write-findings.ts';
 import type { Untested } from '../planning/plan.ts';
@@ -109,8 +110,9 @@ export const headlineText = (
 
 /** The counts of a migrated recording have no verdict, so its headline must not stand for them. `open` counts the findings of earlier runs. */
 export function headlineParts(report: ResilienceReport, open = untestedFindingsOf(report).length): ResilienceMessage[] {
-  const count = report.notes.filter(isStoredCount).length;
+  const [count, unconfirmed] = [report.notes.filter(isStoredCount).length, unconfirmedIn(report).length];
   return [
+    ...(unconfirmed === 0 ? [] : [message('resilience.headline.unconfirmed', { count: unconfirmed })]),
     ...(open === 0 ? [] : [message('resilience.headline.open', { count: open })]),
     ...verdictParts(report, open > 0),
     ...(count === 0 ? [] : [message('resilience.counted.headline', { count })]),

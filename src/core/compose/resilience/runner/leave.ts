@@ -23,11 +23,11 @@ type Ending = {
   isTemporary: boolean;
   /** When the last fault or repair ended. */
   calmMs: number;
-  /** The connections that an earlier repair could not restore. */
+  /** The connections that an earlier repair could not restore. If set, no request can check the project any more. */
   unrepaired: string[] | undefined;
 };
 
-/** Restores the project, and returns whether it works as before; null if it is taken down anyway, or gets no requests. */
+/** Restores the project, and returns whether it works as before; null if it is taken down anyway, or that cannot be checked. */
 export function* leave(run: Run, normal: Normal, ending: Ending): Procedure<boolean | null> {
   const { addresses, isTemporary, calmMs, unrepaired } = ending;
   [run.step, run.restarter] = ['restoring', null];
@@ -64,7 +64,7 @@ export function* leave(run: Run, normal: Normal, ending: Ending): Procedure<bool
   const names = [...new Set([...downIn(run, all), ...abnormal])].join(', ');
   if (moved().length > 0)
     run.record({ type: 'note', note: message('resilience.note.moved', { names: moved().join(', ') }) });
-  if (names === '') return true;
+  if (names === '') return unrepaired === undefined ? true : null;
   const isUnknown = unrepaired === undefined && lacksClients(run, all);
   run.record({
     type: 'note',

@@ -34,6 +34,7 @@ test.each([
   ['in a store', 150, 'db'],
 ])('a silent quota %s, of %i requests, is no weak spot', { tags: ['slow'] }, (_, count, isKeptBy) => {
   const { report } = run({ limit: { count, windowMs: 3_600_000, isSilent: true, isKeptBy } });
-  expect([kindsIn(report), report.end]).toEqual([[], 'stopped']);
+  // With its quota used up, no request can show that the project works.
+  expect([kindsIn(report), report.end, report.leftWorking]).toEqual([[], 'stopped', null]);
   expect(report.notes.map(({ text }) => text)).toContain('resilience.note.quota');
 });

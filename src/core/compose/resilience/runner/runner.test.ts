@@ -8,7 +8,7 @@ import type { FaultName } from '../recording/events.ts';
 import { describeCell } from '../claims/cell.ts';
 import { fixesOf, mergeReports, withFixes } from '../result/comparison.ts';
 import { coverageOf } from '../result/coverage.ts';
-import { fixLine } from '../formats/report-text.ts';
+import { fixLine } from '../formats/heading.ts';
 import { checksOf, isDataUntested, weaknessesOf, type ResilienceReport } from '../result/report.ts';
 import { joinMessages } from '../texts/texts.ts';
 import { gateway, kindsIn, shop, worker } from '../simulator/cases.testing.ts';

@@ -93,6 +93,11 @@ export const findingTexts: Record<ResilienceMessage['text'], Text> = {
     '{count, plural, one {# point faible antérieur reste ouvert} other {# points faibles antérieurs restent ouverts}}',
     '{count, plural, one {# punto débil anterior sigue abierto} other {# puntos débiles anteriores siguen abiertos}}',
   ],
+  'resilience.headline.unconfirmed': [
+    '{count, plural, one {# fix is} other {# fixes are}} not confirmed',
+    '{count, plural, one {# correction n’est pas confirmée} other {# corrections ne sont pas confirmées}}',
+    '{count, plural, one {# corrección no está confirmada} other {# correcciones no están confirmadas}}',
+  ],
   'resilience.headline.no-other': [
     'this run has found no other{review, plural, =0 {} other {, # to review}}',
     'cet essai n’en a pas trouvé d’autre{review, plural, =0 {} other {, # à examiner}}',

@@ -170,6 +170,7 @@ export const resilience = {
     'Le service appelé est arrêté puis redémarré.',
     'El servicio llamado se detiene y se arranca.',
   ],
+  'resilience.state.unconfirmed': ['Fix not confirmed', 'Correction non confirmée', 'Corrección no confirmada'],
   'resilience.state.passed': ['Passed', 'Réussi', 'Superada'],
   'resilience.state.review': ['To review', 'À examiner', 'Por revisar'],
   'resilience.state.weak': ['Weak spot', 'Point faible', 'Punto débil'],

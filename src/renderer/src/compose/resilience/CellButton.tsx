@@ -9,13 +9,14 @@ type Look = { Sign: Icon; tone: string; name: MessageKey };
 
 /** Requests may be slower, or fail cleanly, while a dependency is down. That is no weak spot. */
 const PASSED: Look = { Sign: IconCircleCheck, tone: 'ok', name: 'resilience.state.passed' };
-const LOOKS: Record<CellState | 'review' | 'none', Look> = {
+const LOOKS: Record<CellState | 'review' | 'unconfirmed' | 'none', Look> = {
   fine: PASSED,
   slower: PASSED,
   broken: PASSED,
   review: { Sign: IconSearch, tone: 'retry', name: 'resilience.state.review' },
   weak: { Sign: IconAlertTriangle, tone: 'error', name: 'resilience.state.weak' },
   unclear: { Sign: IconCircleDashed, tone: 'unknown', name: 'resilience.state.unclear' },
+  unconfirmed: { Sign: IconCircleDashed, tone: 'unknown', name: 'resilience.state.unconfirmed' },
   none: { Sign: IconMinus, tone: 'dim', name: 'resilience.inapplicable' },
 };
 

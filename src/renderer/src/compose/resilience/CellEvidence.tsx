@@ -11,7 +11,7 @@ import { fireAndForget } from '../../shared/event-handlers.ts';
 import { openPage } from '../../shared/stores/navigation-store.ts';
 import { clusterStore } from '../../shared/stores/cluster-store.ts';
 import { Table } from '../../shared/ui/Table.tsx';
-import { saveNewScenario } from '../../shared/features/scenarios/scenarios-store.ts';
+import { saveNewScenario } from '../../shared/features/scenarios/own-scenarios.ts';
 import { Age } from './Age.tsx';
 import { useResilience } from './resilience-store.ts';
 import { callerBehaviourOf, translate } from './resilience-view.ts';

@@ -9,7 +9,7 @@ type Tone = 'ok' | 'retry' | 'error' | 'unknown' | 'dim' | 'asked';
 const STATES_BY_TONE: Record<Tone, string> = {
   ok: 'ok true done complete created replaced finished running trusted pass joined ready',
   retry:
-    'retry behind absent abandoned suspect unhealthy unheard inconclusive invalid edited demo retried redriven started',
+    'retry behind absent abandoned suspect unhealthy unheard inconclusive invalid edited kept demo retried redriven started',
   error: 'error false failed fail all-failed partial refused corrupt differs dead crashed exited lost',
   unknown: 'unknown unreachable unseen',
   dim: 'pending waiting unchecked none wanted starting standby draining paused',

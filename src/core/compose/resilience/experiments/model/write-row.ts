@@ -155,3 +155,7 @@ export const hasLostVerdict = ({ state, fault }: WriteCell): boolean =>
 
 /** Whether two wrong outcomes of one check say the same. */
 export const isSameSighting = (a: Cause, b: Cause): boolean => a.kind === b.kind && isSameCause(a, b, true);
+
+/** Whether the check shows no weak spot, but cannot show that an earlier one is fixed. It is then no pass. */
+export const isUnconfirmed = ({ state, retested = [] }: WriteCell): boolean =>
+  state === 'fine' && retested.some(({ reason }) => reason !== undefined);

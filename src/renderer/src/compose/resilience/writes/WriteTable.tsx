@@ -1,6 +1,6 @@
 /** A row for each write of a sandbox, with a column per fault. A cell expands. */
 import { Fragment, useState } from 'react';
-import type { WriteCell } from '#core/compose/resilience/experiments/model/write-row.ts';
+import { isUnconfirmed, type WriteCell } from '#core/compose/resilience/experiments/model/write-row.ts';
 import type { LogTexts } from '#core/compose/resilience/logs/circumstances.ts';
 import type { WriteFault } from '#core/compose/resilience/recording/experiment-events.ts';
 import type { ResilienceReport } from '#core/compose/resilience/result/report.ts';
@@ -70,7 +70,7 @@ function Row({ row: { request, changes, reason, checks }, texts }: { row: GridRo
                 <NoResult text={pending} />
               ) : (
                 <CellButton
-                  state={cell.state}
+                  state={isUnconfirmed(cell) ? 'unconfirmed' : cell.state}
                   said={cell.weaknesses.map(({ kind }) => translate({ text: `resilience.kind.${kind}` }))}
                   isEarlier={isEarlier}
                   isOpen={fault === openFault}
@@ -93,7 +93,8 @@ function Row({ row: { request, changes, reason, checks }, texts }: { row: GridRo
 }
 
 function Experiments({ request, cell, texts }: { request: string; cell: WriteCell; texts: LogTexts }) {
-  const { fault, said, weaknesses } = cell;
+  const { fault, weaknesses, retested = [] } = cell;
+  const said = [...cell.said, ...retested.flatMap(({ reason }) => reason ?? [])];
   return (
     <section className="stack" aria-label={`${request}, ${t(`resilience.fault.${fault}`)}`}>
       <Fields>
