@@ -22,7 +22,8 @@ import { chooseProject, describeChoice } from '../../compose/command-line/choose
 import { EXIT, EXIT_OF_VERDICT, type ExitCode } from '../../shared/command-line/exit.ts';
 import { hostPanel, printProgress, withSeparateHome } from '../../shared/command-line/hosted-panel.ts';
 import type { RunAction, CommandPorts } from '../../shared/command-line/ports.ts';
-import { checkOutput } from '../../shared/command-line/user-files.ts';
+import { givingVerdict } from '../../shared/command-line/verdict-command.ts';
+import { checkOutputs } from '../../shared/command-line/user-files.ts';
 
 type TestOptions = {
   engine?: (typeof ENGINES)[number];
@@ -58,7 +59,7 @@ export function addTestCommand(program: Command, act: RunAction): void {
     .option('--in-place', 'test a running Compose project itself, with its data, instead of a copy')
     .option('--allow-remote', 'allow scenarios to send requests to other machines')
     .addHelpText('after', HELP)
-    .action((paths: string[], options: TestOptions) => act((ports) => test(ports, paths, options)));
+    .action((paths: string[], options: TestOptions) => act(givingVerdict((ports) => test(ports, paths, options))));
 }
 
 type FileResult = ScenarioResult & { file: string };
@@ -70,7 +71,10 @@ async function test(
 ): Promise<ExitCode> {
   // Read all files first, so that a mistake in the last one is reported at once.
   const files = readScenarios(paths).map((item) => ({ ...item, scenario: onEngine(item.scenario, engine ?? null) }));
-  for (const file of [junit, report]) checkOutput(file);
+  checkOutputs(
+    { '--junit': junit, '--report': report },
+    files.map(({ file }) => file),
+  );
   if (!(await confirmScenarios(ports, files, yes === true))) return EXIT.inconclusive;
   const results: FileResult[] = [];
   const code = await hostPanel(withSeparateHome(ports), async ({ client, signal }) => {

@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { readdirSync } from 'node:fs';
 import { createServer } from 'node:net';
 import path from 'node:path';
@@ -153,6 +153,16 @@ describe('a cluster', () => {
     expect(snapshot.endpoints).toMatchObject({ master: endpoints[1]?.master, headnode: endpoints[1]?.headnode });
     // Workers already know the master's address; recreating its container could change it.
     expect(bench.fake.engine.calls).not.toContain('remove master');
+  });
+
+  test('finishes a stop by itself once its runtime responds again', async () => {
+    const panel = await bench.running();
+    const silence = new OrreryError('engine-unavailable', { reason: 'no answer' });
+    vi.spyOn(bench.fake.engine, 'removeCluster').mockRejectedValueOnce(silence);
+    await expect(panel.handlers['cluster.stop']({ keepAs: null })).rejects.toBe(silence);
+    expect(await until(panel, ({ phase }) => phase === 'stopped')).toMatchObject({ left: { nodes: 0 } });
+    await start(panel);
+    await ready(panel);
   });
 
   test('keeps the port of a respawned master, even if the port was briefly in use', async () => {

@@ -9,12 +9,10 @@ import { OrreryError, toOrreryError } from '#protocol/errors.ts';
 import type { ClusterOptions, ProgressState } from '#contract/contract.ts';
 import type { ClusterSnapshot } from '#core/shared/state/cluster-snapshot.ts';
 import { mayClusterStillRun, missingEvents } from '#core/cluster/reconcile/adoption.ts';
-import type { MasterPreset } from '#core/cluster/course/courses.ts';
 import type { Actor } from '#core/shared/state/journal.ts';
 import type { PlanTimings } from '#core/cluster/reconcile/plan.ts';
 import type { ContainerEngine } from '../../shared/engine/engine.ts';
 import { settleAll } from '../../shared/engine/concurrency.ts';
-import { postJson } from '../../shared/system/node-http.ts';
 import type { Journal } from '../../shared/store/journal.ts';
 import { engineOf, storeSetting, type ClusterFile, type ClusterFiles, type EngineChoice } from './cluster-files.ts';
 import { ClusterState } from './cluster-state.ts';
@@ -33,6 +31,7 @@ import {
 } from './new-cluster.ts';
 import type { NodeSettings } from './node-spec.ts';
 import type { PanelClock } from '../../shared/panel-clock.ts';
+import { PendingPreset } from './pending-preset.ts';
 import type { PortPool } from './port-pool.ts';
 import { removeCluster, type Removal } from './remove-cluster.ts';
 import type { SampleHub } from '../../shared/system/samples.ts';
@@ -57,6 +56,7 @@ export type ClustersOptions = {
 
 /** The progress step in which the cluster's nodes start. */
 const NODES = 'nodes' as const;
+const STOP_RETRY_MS = 1_000;
 
 export class Clusters {
   readonly progress = new Latest<ProgressState>(null);
@@ -74,8 +74,7 @@ export class Clusters {
   #stopping: Promise<Removal> | null = null;
   /** Whether the current cluster's master has ever been reachable, and so may have accepted tasks. */
   #hadMaster = false;
-  /** Settings not yet applied to the master. */
-  #pendingPreset: MasterPreset = {};
+  readonly #preset = new PendingPreset(() => this.#session);
   /** The engine requested for this panel's first cluster. Later starts that request `auto` reuse it, unless it is Kubernetes. */
   #firstChoice: EngineChoice | null = null;
 
@@ -86,7 +85,7 @@ export class Clusters {
       if (body.type === 'monitor-event' && body.event.type === 'stop-requested') this.#stopOnClientRequest();
       if (body.type === 'monitor-connected' && body.monitor === 'master') {
         this.#hadMaster = true;
-        this.#applyMasterPreset();
+        this.#preset.send();
       }
       this.#reportNodeProgress();
     });
@@ -114,8 +113,8 @@ export class Clusters {
     const isAdoptedRunning = adopted !== null && adopted === this.#session;
     if (isAdoptedRunning && options.disposable === undefined) withdrawConsent(adopted.state);
     if (isAdoptedRunning && matchesOptions(adopted.state.file, options)) {
-      this.#pendingPreset = options.master ?? {};
-      this.#applyMasterPreset();
+      this.#preset.settings = options.master ?? {};
+      this.#preset.send();
       return { cluster: adopted.state.file.cluster };
     }
     if (this.#session !== null || this.#starting !== null || this.#stopping !== null)
@@ -207,7 +206,7 @@ export class Clusters {
     if (text !== undefined) this.progress.set({ step: 'engine', done: 0, total: null, text });
     const { title, file, volumes } = await newFile(options, engine, keptFile, ports);
     const { cluster } = file;
-    this.#pendingPreset = options.master ?? {};
+    this.#preset.settings = options.master ?? {};
     this.#hadMaster = false;
     try {
       files.save(file);
@@ -243,23 +242,12 @@ export class Clusters {
     await session.firstListing;
   }
 
-  /** Sends the pending settings to the master. Those that fail are retried when it reconnects. */
-  #applyMasterPreset(): void {
-    const session = this.#session;
-    if (session === null) return;
-    const preset = this.#pendingPreset;
-    this.#pendingPreset = {};
-    for (const [setting, change] of Object.entries(preset).filter(([, value]) => value !== undefined))
-      postJson(session.control('master'), `/control/${setting}`, change).catch(() => {
-        if (this.#session === session) this.#pendingPreset = { [setting]: change, ...this.#pendingPreset };
-      });
+  #stopOnce(keepAs: string | null | undefined, stopReason: StopReason): Promise<Removal> {
+    return this.#stopping ?? this.#asStopping(this.#stop(keepAs, stopReason));
   }
 
-  #stopOnce(keepAs: string | null | undefined, stopReason: StopReason): Promise<Removal> {
-    this.#stopping ??= this.#stop(keepAs, stopReason).finally(() => {
-      this.#stopping = null;
-    });
-    return this.#stopping;
+  #asStopping(stop: Promise<Removal>): Promise<Removal> {
+    return (this.#stopping = stop.finally(() => (this.#stopping = null)));
   }
 
   async #stop(keepAs: string | null | undefined, stopReason: StopReason): Promise<Removal> {
@@ -274,7 +262,7 @@ export class Clusters {
       if (journal.snapshot().phase !== 'stopped') throw new OrreryError('no-cluster');
       return { left: { nodes: 0, networks: 0, volumes: 0 }, isComplete: true, silentHosts: [] };
     }
-    const { state, engine } = session;
+    const { state } = session;
     if (keepAs !== undefined) this.#checkName(keepAs, state.file.cluster);
     await this.#options.beforeLeaving();
     const { name, interrupted } =
@@ -288,9 +276,20 @@ export class Clusters {
     if (!state.stopping) journal.record({ type: 'cluster-stopping', keepVolumes: name !== null });
     state.stopping = true;
     await session.halt();
-    const removal = await this.#removeResources(state.file, engine);
-    session.close();
-    this.#session = null;
+    return this.#finishStop(session);
+  }
+
+  /** After a failure, this goes on trying, so that the cluster is stopped as soon as its runtime responds again. */
+  async #finishStop(session: ClusterSession): Promise<Removal> {
+    const retry = (): void => {
+      if (this.#session !== session || this.#stopping !== null) return;
+      this.#asStopping(this.#finishStop(session)).catch(() => undefined);
+    };
+    const removal = await this.#removeResources(session.state.file, session.engine).catch((error: unknown) => {
+      setTimeout(retry, STOP_RETRY_MS).unref();
+      throw error;
+    });
+    this.abandon();
     return removal;
   }
 

@@ -21,7 +21,8 @@ import { describeFailure, EXIT, type ExitCode } from '../../shared/command-line/
 import type { HostedPanel } from '../../shared/command-line/hosted-panel.ts';
 import { parseProjectArgument, withProject } from './open.ts';
 import type { CommandPorts, RunAction } from '../../shared/command-line/ports.ts';
-import { checkOutput, withFile } from '../../shared/command-line/user-files.ts';
+import { givingVerdict } from '../../shared/command-line/verdict-command.ts';
+import { checkOutputs, withFile } from '../../shared/command-line/user-files.ts';
 
 type FailoverArguments = {
   faults: FailoverFault[];
@@ -72,7 +73,7 @@ export function addFailoverCommand(program: Command, act: RunAction): void {
     .addHelpText('after', HELP)
     .action((project: string, options: FailoverArguments) => {
       const request = parseProjectArgument(project);
-      return act((ports) => failover(ports, request, options));
+      return act(givingVerdict((ports) => failover(ports, request, options)));
     });
 }
 
@@ -94,7 +95,7 @@ async function failover(ports: CommandPorts, project: OpenProjectInput, options:
   const { faults, service, user, sentinelUser, clientOption: clientOptions = {}, yes } = options;
   const password = options.password || process.env['ORRERY_STORE_PASSWORD'];
   const sentinelPassword = options.sentinelPassword || process.env['ORRERY_SENTINEL_PASSWORD'];
-  checkOutput(options.report);
+  checkOutputs({ '--report': options.report }, ['path' in project ? project.path : undefined]);
   const start: FailoverStart = {
     faults,
     clientOptions,

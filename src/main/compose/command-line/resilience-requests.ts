@@ -69,6 +69,9 @@ function fileNamedBy(value: string): string | null {
   return /\.har$/i.test(value) && !looksLikeRequest ? value : null;
 }
 
+export const filesNamedBy = (values: readonly string[]): string[] =>
+  values.flatMap((value) => fileNamedBy(value) ?? []);
+
 /** Whether a file is an HTTP Archive (HAR), a browser's JSON log of requests: by its name, or by its opening brace. */
 function isHar(file: string, text: string): boolean {
   return /\.har$/i.test(file) || /^\s*\{/.test(text);

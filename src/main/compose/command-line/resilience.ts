@@ -32,8 +32,9 @@ import { Heartbeat } from './resilience-heartbeat.ts';
 import { reportPrinter, type OutputOptions, type PrintReport } from './resilience-report.ts';
 import { checkSandboxOptions, faultsOf, inSandbox, type SandboxOptions } from './resilience-sandbox.ts';
 import { commandFor } from './resilience-check-command.ts';
-import { readRequestOptions, servicesNamedIn } from './resilience-requests.ts';
-import { checkOutput, readAtMost, withFile } from '../../shared/command-line/user-files.ts';
+import { filesNamedBy, readRequestOptions, servicesNamedIn } from './resilience-requests.ts';
+import { givingVerdict } from '../../shared/command-line/verdict-command.ts';
+import { checkOutputs, readAtMost, withFile } from '../../shared/command-line/user-files.ts';
 import { createScriptFolder, writeScripts } from './resilience-scripts.ts';
 
 type ResilienceArguments = OutputOptions &
@@ -64,8 +65,8 @@ from a file. Their headers, bodies and query values are never stored; the termin
 --learn and --learn-from capture headers and bodies on the published ports, and keep them in memory only.
 Experiments compare what each write stores. Traffic tests how the services cope; {value} in a write gives each copy a new text.
 Each trial starts once the project has recovered from the previous one.
-Exit codes: 0 passed; 1 a weak spot that no baseline accepts, something else is worse than the baseline, or the run failed; 2 bad usage;
-3 inconclusive: a write without a verdict that no baseline knows, a baseline entry that could not be compared, or a stopped run.`;
+Exit codes: 0 passed; 1 a weak spot that no baseline accepts, something else is worse than the baseline, or the project is refused or broken; 2 bad usage;
+3 inconclusive: a write without a verdict that no baseline knows, a baseline entry that could not be compared, a fix that is not confirmed, or a run that could not finish.`;
 
 export function addResilienceCommand(program: Command, act: RunAction): void {
   const command = program
@@ -133,7 +134,7 @@ export function addResilienceCommand(program: Command, act: RunAction): void {
   addOutputOptions(command)
     .addHelpText('after', HELP)
     .action((project: string | undefined, options: ResilienceArguments) =>
-      act((ports) => runOrReplay(ports, project, options)),
+      act(givingVerdict((ports) => runOrReplay(ports, project, options))),
     );
 }
 
@@ -177,6 +178,14 @@ async function runOrReplay(
   if (file === undefined) checkSandboxOptions(options);
   if (options.rate !== undefined) gapOfRate(options.rate);
   const baseline = loadBaseline(options);
+  const inputs = [
+    project,
+    file,
+    options.baseline,
+    options.learnFrom,
+    ...filesNamedBy([...options.request, ...options.read]),
+  ];
+  checkOutputs({ '--save': options.save, '--report': options.report, '--junit': options.junit }, inputs);
   const printerFor = (run: ResilienceArguments) =>
     reportPrinter(ports, options, baseline, commandFor(project ?? '.', run));
   if (file === undefined)
@@ -281,7 +290,6 @@ async function resilience(
   print: PrintReport,
 ): Promise<ExitCode> {
   const { save } = options;
-  checkOutput(save);
   createScriptFolder(options.reproduce);
   const limitMs = parseTime(options.time);
   using heartbeat = new Heartbeat(quietPorts, options.learn === true);

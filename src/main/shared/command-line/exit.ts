@@ -54,8 +54,25 @@ export function describeRejectedNodes(outcomes: readonly NodeOutcome[]): string 
     .join('');
 }
 
-export function exitCodeOf(error: unknown): ExitCode {
-  return error instanceof OrreryError && USAGE_ERRORS.has(error.code) ? EXIT.usage : EXIT.failed;
+/** Errors of the runtime or of Orrery, which say nothing about the system under test. */
+const TOOL_ERRORS: ReadonlySet<ErrorCode> = new Set([
+  'engine-unavailable',
+  'engine-failed',
+  'compose-slow',
+  'image-build-failed',
+  'sandbox-failed',
+  'store-client-failed',
+  'store-call-failed',
+  'journal-failed',
+  'panel-ended',
+  'disconnected',
+  'internal',
+]);
+
+/** For a command that `givesVerdict`, 1 means that the system under test has failed. */
+export function exitCodeOf(error: unknown, givesVerdict = false): ExitCode {
+  if (error instanceof OrreryError && USAGE_ERRORS.has(error.code)) return EXIT.usage;
+  return givesVerdict && TOOL_ERRORS.has(toOrreryError(error).code) ? EXIT.inconclusive : EXIT.failed;
 }
 
 export function usageError({ message }: Error): OrreryError {

@@ -32,8 +32,8 @@ import { describeFailure, EXIT, EXIT_OF_VERDICT, type ExitCode } from './exit.ts
 import { describePlan, describeProgress, describeRun } from './load-text.ts';
 import { callPanel, withPanelOr } from './panel-client.ts';
 import type { RunAction, CommandPorts } from './ports.ts';
-import { BODY_HELP, readBodyOption } from './request-body.ts';
-import { checkOutput } from './user-files.ts';
+import { BODY_HELP, bodyFileOf, readBodyOption } from './request-body.ts';
+import { checkOutputs } from './user-files.ts';
 
 type Options = LoadOptions & {
   target: string;
@@ -116,6 +116,7 @@ export function addLoadCommand(program: Command, act: RunAction): void {
     .action((options: Options, command: Command) => {
       if (options.stop) return act((ports) => stopLoad(ports));
       const plan = checkedPlan(options);
+      checkOutputs({ '--report': options.report, '--csv': options.csv }, [bodyFileOf(options.body)]);
       return act((ports) => {
         for (const text of ignoredOptionWarnings(command, plan)) ports.stderr(`${text}\n`);
         return load(ports, plan, options);
@@ -215,7 +216,6 @@ type LoadHost = {
 
 async function load(ports: CommandPorts, plan: LoadPlan, output: LoadOutput): Promise<ExitCode> {
   const { name = null, allowRemote, json, report, csv } = output;
-  for (const file of [report, csv]) checkOutput(file);
   const remote = allowRemote ? remoteHost(plan.target) : null;
   const run = await withHost(ports, plan, async (host) => {
     const id = await host.start({ plan, name, allowRemote: remote });

@@ -39,6 +39,8 @@ export type CommandPorts = {
   confirm: ((question: string) => Promise<boolean>) | null;
   /** True if stdin is unavailable, as in Electron on Windows: a user may be present but cannot be prompted. */
   isInputCutOff?: boolean;
+  /** Set for a command whose exit code is a verdict. */
+  givesVerdict?: true;
   stdout(text: string): void;
   stderr(text: string): void;
   /** Calls `stop` on every SIGINT, SIGTERM or SIGHUP, instead of terminating the process. */

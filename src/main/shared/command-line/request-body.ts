@@ -12,11 +12,13 @@ const TEXT_BYTES_MAX = 1_048_576;
 
 export const BODY_HELP = `request body, or @file to send a file byte for byte (at most ${LIMIT})`;
 
+/** The file that `--body` names, if any. */
+export const bodyFileOf = (option: string | undefined): string | undefined => /^@(.+)/s.exec(option ?? '')?.[1];
+
 /** Parses `--body`. As in curl's `--data-binary`, `@file` stands for the file's content. Throws bad-usage. */
 export function readBodyOption(option: string | undefined): RequestBody {
-  if (option === undefined) return { body: null };
-  if (!option.startsWith('@') || option === '@') return { body: option };
-  const file = option.slice(1);
+  const file = bodyFileOf(option);
+  if (file === undefined) return { body: option ?? null };
   const bytes = withFile(file, () => readBody(file));
   return bytes.length <= TEXT_BYTES_MAX && isUtf8(bytes)
     ? { body: bytes.toString('utf8') }

@@ -1,5 +1,5 @@
 /** Access to files given on the command line. */
-import { closeSync, openSync, readSync, accessSync, constants, statSync } from 'node:fs';
+import { closeSync, openSync, readSync, accessSync, constants, realpathSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { OrreryError, toOrreryError } from '#protocol/errors.ts';
 
@@ -20,6 +20,33 @@ export function checkOutput(file: string | undefined): void {
     if (stats?.isDirectory()) throw new Error('it is a folder');
     accessSync(stats === undefined ? path.dirname(file) : file, constants.W_OK);
   });
+}
+
+/** Equal for all names of one file, also of one that does not exist yet. Null for a device, such as /dev/stdout. */
+function identityOf(file: string): string | null {
+  try {
+    const stats = statSync(file, { bigint: true, throwIfNoEntry: false });
+    if (stats === undefined) return path.join(realpathSync(path.dirname(file)), path.basename(file));
+    return stats.isFile() ? `${stats.dev}:${stats.ino}` : null;
+  } catch {
+    return null; // Whoever uses the file reports why it cannot be reached.
+  }
+}
+
+/** As `checkOutput`, for each option's file. Also refuses one that would replace another, or one of the run's `inputs`. */
+export function checkOutputs(
+  outputs: Record<string, string | undefined>,
+  inputs: readonly (string | undefined)[] = [],
+): void {
+  const used = new Set(inputs.flatMap((file) => (file === undefined ? [] : identityOf(file))));
+  for (const [option, file] of Object.entries(outputs)) {
+    if (file === undefined) continue;
+    checkOutput(file);
+    const identity = identityOf(file);
+    if (identity !== null && used.has(identity))
+      throw new OrreryError('bad-usage', { reason: `${option} would replace ${file}, which this command also uses` });
+    used.add(identity);
+  }
 }
 
 /**

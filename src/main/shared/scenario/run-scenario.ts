@@ -99,9 +99,10 @@ function resultOf(
   return { name, about: about ?? null, seed, startedAtMs, tookMs, verdict: overallVerdict(outcome.judged), ...outcome };
 }
 
+/** A runtime that does not respond says nothing about the system. */
 const failedCheck = (kind: 'open' | 'close', cause: unknown): CheckResult => ({
   expected: { kind },
-  verdict: 'fail',
+  verdict: toOrreryError(cause).code === 'engine-unavailable' ? 'inconclusive' : 'fail',
   found: null,
   reason: { text: toOrreryError(cause, 'Orrery').message },
 });

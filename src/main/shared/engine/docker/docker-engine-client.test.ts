@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import http from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { inspect } from 'node:util';
@@ -84,4 +85,32 @@ test('measures the clock to the millisecond, and again only if the Date header c
   behindMs = -3_600_123;
   await client.syncClock();
   expect([client.time.behindMs, paths]).toEqual([behindMs, ['/_ping', '/info']]);
+});
+
+test('a read that gets no response is sent again, and a slow change is awaited but never repeated', async () => {
+  const server = http.createServer();
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const client = connectDocker({ host: '127.0.0.1', port: (server.address() as AddressInfo).port, tls: null });
+  const methods: unknown[] = [];
+  server.on('request', ({ method }) => methods.push(method));
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  onTestFinished(() => {
+    vi.useRealTimers();
+    client.close();
+    server.close().closeAllConnections();
+  });
+  const nextResponse = async () => ((await once(server, 'request')) as [unknown, http.ServerResponse])[1];
+
+  const listing = client.call(client.docker.listContainers());
+  await nextResponse();
+  vi.advanceTimersByTime(30_000);
+  (await nextResponse()).end('[]');
+  expect(await listing).toEqual([]);
+
+  const pausing = client.call(client.docker.getContainer('web').pause());
+  const response = await nextResponse();
+  vi.advanceTimersByTime(80_000);
+  response.writeHead(204).end();
+  await pausing;
+  expect(methods).toEqual(['GET', 'GET', 'POST']);
 });

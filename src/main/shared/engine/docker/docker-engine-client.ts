@@ -9,8 +9,11 @@ import { dockerError } from './docker-errors.ts';
 import { TunnelAgent } from './docker-tunnel.ts';
 import { EngineTime } from '../engine-time.ts';
 
+/** After this long without a response, a read is sent again. A change is only awaited, because it may still take effect. */
+const RETRY_AFTER_MS = 30_000;
+const ATTEMPTS_MAX = 3;
 /** Default request timeout, after which the engine counts as unavailable. */
-const REQUEST_TIMEOUT_MS = 30_000;
+const REQUEST_TIMEOUT_MS = ATTEMPTS_MAX * RETRY_AFTER_MS;
 /** Maximum number of idle keep-alive connections, which limits the file descriptors that an idle panel holds. */
 const IDLE_CONNECTIONS = 4;
 
@@ -47,6 +50,7 @@ export function connectDocker(target: DockerTarget): DockerClient {
   const protocol = secure ? ('https' as const) : ('http' as const);
   const options = { ...addressOptions(target), protocol, agent };
   const docker = new Docker(options);
+  retrySlowReads(docker);
   const time = new EngineTime();
   const info = (): Promise<unknown> => callWithTimeout(readInfo(docker, time));
   let syncing: Promise<unknown> | null = null;
@@ -58,6 +62,24 @@ export function connectDocker(target: DockerTarget): DockerClient {
     await callWithTimeout(syncing, { limitMs: CLOCK_LIMIT_MS }).catch(() => undefined);
   };
   return { docker, call: callWithTimeout, info, time, syncClock, close: () => agent.destroy() };
+}
+
+/** The first response counts. A stream is never requested twice, because nothing would close the second. */
+function retrySlowReads({ modem }: Docker): void {
+  const dial = modem.dial.bind(modem);
+  modem.dial = (options, callback) => {
+    if (options.method !== 'GET' || options.isStream) return dial(options, callback);
+    let [isSettled, timer]: [boolean, NodeJS.Timeout?] = [false];
+    const attempt = (number: number): void => {
+      if (number < ATTEMPTS_MAX) timer = setTimeout(() => attempt(number + 1), RETRY_AFTER_MS).unref();
+      dial({ ...options }, (error, result) => {
+        clearTimeout(timer);
+        if (!isSettled) callback?.(error, result);
+        isSettled = true;
+      });
+    };
+    attempt(1);
+  };
 }
 
 /** Creates the connection pool for a target. */
