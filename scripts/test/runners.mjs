@@ -28,8 +28,10 @@ export async function runVitest(stage) {
   if (changedSince) args.push('--changed', changedSince);
   if (anyOf.length > 0) args.push('--tags-filter', anyOf.join(' || '));
   for (const tag of [...noneOf, ...missing]) args.push('--tags-filter', `!${tag}`);
-  if (needs.some((tag) => missing.includes(tag))) args.push('--testNamePattern', MATCHES_NOTHING);
-  const code = await executeQuietly({ ...stage, env: { ...env, ORRERY_TEST_DURATIONS: durations } }, 'vitest', args);
+  const canRun = !needs.some((tag) => missing.includes(tag));
+  if (!canRun) args.push('--testNamePattern', MATCHES_NOTHING);
+  const setting = { env: { ...env, ORRERY_TEST_DURATIONS: durations }, wrapper: canRun ? stage.wrapper : [] };
+  const code = await executeQuietly({ ...stage, ...setting }, 'vitest', args);
 
   const files = readReport(file)?.testResults;
   if (files === undefined) return { code: code || 1 };

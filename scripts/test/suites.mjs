@@ -9,6 +9,14 @@ const inBackground = (stage) => ({ ...stage, isBackground: true });
 const processes = { name: 'process', vitest: ['process'], workers: 3 };
 const quickProcesses = { ...processes, anyOf: ['quick'] };
 const docker = { name: 'docker', vitest: ['docker'], workers: 3, needs: ['docker'] };
+const onContainerd = {
+  ...docker,
+  name: 'containerd',
+  folder: 'src/main/compose/sandbox/copy',
+  noneOf: ['second-engine'],
+  needs: ['docker', 'second-engine'],
+  wrapper: ['sh', 'scripts/test/containerd-engine.sh'],
+};
 const live = { name: 'resilience', vitest: ['gate'], workers: 2, needs: ['docker'] };
 const podman = { name: 'podman', vitest: ['podman'], needs: ['podman'], env: { ORRERY_TEST_PODMAN: PODMAN_SOCKET } };
 const kubernetes = { name: 'kubernetes', vitest: ['kubernetes'], workers: 3, needs: ['docker', 'kubernetes'] };
@@ -55,7 +63,7 @@ export const SUITES = {
       ],
       [
         // Both have a test of the ports that the courses prescribe, so they take turns.
-        [{ ...onProcesses, name: 'e2e', noneOf: ['alone'] }, processes],
+        [{ ...onProcesses, name: 'e2e', noneOf: ['alone'] }, processes, onContainerd],
         [
           docker,
           { ...onDocker, anyOf: ['docker', 'quick'], noneOf: ['resilience'] },

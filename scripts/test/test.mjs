@@ -26,8 +26,15 @@ for (const tag of missing) process.stdout.write(`Missing ${tag}: ${REQUIREMENTS[
 
 await build();
 const isLimited = paths.length > 0;
+/** The given paths that overlap with a stage's own `folder`, each narrowed to the overlap. */
+const pathsOf = ({ folder = '' }) =>
+  (isLimited ? paths : ['']).flatMap((entry) =>
+    entry.startsWith(folder) ? entry : folder.startsWith(entry) ? folder : [],
+  );
 const configure = (track) =>
-  track.filter((stage) => !isLimited || stage.run === undefined).map((stage) => ({ ...stage, missing, paths }));
+  track
+    .filter((stage) => (!isLimited || stage.run === undefined) && pathsOf(stage).length > 0)
+    .map((stage) => ({ ...stage, missing, paths: pathsOf(stage).filter(Boolean) }));
 process.exitCode = await runStages(
   phases.map((tracks) => tracks.map(configure)),
   isLimited ? [`static checks, and tests outside ${paths.join(', ')}`, ...notRun] : notRun,

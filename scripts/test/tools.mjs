@@ -27,9 +27,13 @@ function scriptOf(tool) {
 
 export const printLine = (label, line) => process.stdout.write(`${label.padEnd(12)} ${line}\n`);
 
-/** Runs `node` or a tool, and resolves to its exit code. By default prints its output, each line after `label`. */
-export function execute(label, tool, args, { env = {}, ...options } = {}) {
-  return runCommand(process.execPath, tool === 'node' ? args : [scriptOf(tool), ...args], {
+/**
+ * Runs `node` or a tool, and resolves to its exit code. By default prints its output, each line after `label`.
+ * `wrapper`: a command that runs its arguments.
+ */
+export function execute(label, tool, args, { env = {}, wrapper = [], ...options } = {}) {
+  const [program, ...words] = [...wrapper, process.execPath, ...(tool === 'node' ? [] : [scriptOf(tool)]), ...args];
+  return runCommand(program, words, {
     onLine: (line) => printLine(label, line),
     cwd: root,
     env: { ...baseEnv, ...env },
@@ -38,7 +42,7 @@ export function execute(label, tool, args, { env = {}, ...options } = {}) {
 }
 
 /** Runs the tool of a stage. Prints only progress, and the other output if the tool fails. */
-export async function executeQuietly({ name: label, env, isBackground }, tool, args) {
+export async function executeQuietly({ name: label, env, isBackground, wrapper }, tool, args) {
   const lines = [];
   const onLine = (line) => {
     const [output, progress] = line.split(PROGRESS_PREFIX);
@@ -47,7 +51,7 @@ export async function executeQuietly({ name: label, env, isBackground }, tool, a
       if (output !== '') lines.push(output);
     } else lines.push(line);
   };
-  const code = await execute(label, tool, args, { env, isBackground, onLine, limitMs: STAGE_TIMEOUT_MS });
+  const code = await execute(label, tool, args, { env, isBackground, wrapper, onLine, limitMs: STAGE_TIMEOUT_MS });
   if (code !== 0) for (const line of lines) printLine(label, line);
   return code;
 }

@@ -1,5 +1,6 @@
 /** The copier: fills the volumes of a sandbox from read-only mounts of a project's data. Its argument is the job. */
 import fs from 'node:fs';
+import { networkInterfaces } from 'node:os';
 import { COPIER_FOLDERS, SINGLE_FILE, type CopierJob, type CopierResults } from '../../shared/protocol/copier.ts';
 import { readSockets } from '../tap/proc-net.ts';
 import { ownPorts, socketTable } from '../tap/socket-table.ts';
@@ -27,8 +28,18 @@ function sockets(): CopierResults['sockets'] {
   };
 }
 
+function interfaces(): CopierResults['interfaces'] {
+  const pairs = Object.entries(networkInterfaces()).flatMap(([name, addresses = []]) =>
+    addresses.flatMap(({ family, internal, address }) =>
+      family === 'IPv4' && !internal ? [[name, address] as const] : [],
+    ),
+  );
+  return { addresses: Object.fromEntries(pairs) };
+}
+
 async function run(job: CopierJob): Promise<CopierResults[keyof CopierResults]> {
   if (job.kind === 'sockets') return sockets();
+  if (job.kind === 'interfaces') return interfaces();
   if (job.kind === 'save-keys') return { isSaved: await saveKeys(sockets().listening, job.passwords) };
   const trees = mountedTrees();
   if (job.kind === 'measure') {

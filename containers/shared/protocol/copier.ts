@@ -18,6 +18,7 @@ export type CopierJob =
   | { kind: 'sync'; shared: number[]; last: CopyTimes }
   /** Reads the TCP sockets of the network namespace that the copier has joined. */
   | { kind: 'sockets' }
+  | { kind: 'interfaces' }
   /** Has the Redis in that namespace write its snapshot, if it keeps one. */
   | { kind: 'save-keys'; passwords: string[] };
 
@@ -29,5 +30,7 @@ export type CopierResults = {
   sync: { times: CopyTimes; changed: string[][] };
   /** `port` is the server's. */
   sockets: { listening: number[] } & Record<'called' | 'clients', { peer: string; port: number }[]>;
+  /** The IPv4 address of each interface of that namespace, by name. */
+  interfaces: { addresses: Record<string, string> };
   'save-keys': { isSaved: boolean };
 };

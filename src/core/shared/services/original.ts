@@ -31,6 +31,8 @@ export type OriginalContainer = Launch & {
   graceMs: number;
   imageName: string;
   imageId: string;
+  /** Set in the containerd image store, where a rebuild of the same layers changes the id but not this. */
+  manifest?: string | undefined;
   hostname: string;
   healthTest: string[];
   /** How long after its start failed health checks do not count: its start period, or else the time before the first check. */

@@ -68,15 +68,19 @@ export function addProjectCommands(program: Command, act: RunAction, reportingKe
     .command('projects')
     .description('list the Compose projects that have containers on this machine')
     .option('--json', 'print them as JSON')
-    .action(({ json }: { json?: true }) =>
-      act(async ({ home, stdout }) => {
-        const projects = await callPanel(home, 'projects.list', undefined);
-        if (json) return stdout(`${JSON.stringify(projects)}\n`);
-        if (projects.length === 0) stdout('no Compose projects found\n');
-        for (const { name, folder, running, containers } of projects)
-          stdout(`${name}  ${running} of ${containers} running  ${folder ?? ''}\n`);
-      }),
-    );
+    .action(({ json }: { json?: true }) => act((ports) => listProjects(ports, json === true)));
+}
+
+/** Needs no running Orrery, because a listing also resumes the projects that a killed one has left paused. */
+function listProjects(ports: CommandPorts, isJson: boolean): Promise<ExitCode | void> {
+  const print = async (client: Client): Promise<void> => {
+    const projects = await client.call('projects.list', undefined);
+    if (isJson) return ports.stdout(`${JSON.stringify(projects)}\n`);
+    if (projects.length === 0) ports.stdout('no Compose projects found\n');
+    for (const { name, folder, running, containers } of projects)
+      ports.stdout(`${name}  ${running} of ${containers} running  ${folder ?? ''}\n`);
+  };
+  return withPanelOr(ports.home, print, () => hostPanel(withSeparateHome(ports), ({ client }) => print(client)));
 }
 
 /**

@@ -26,7 +26,8 @@ export type ServiceModel = {
   secrets?: { source: string; target?: string }[];
   configs?: { source: string; target?: string }[];
   ports?: PortEntry[];
-  networks?: Record<string, { aliases?: string[]; ipv4_address?: string } | null>;
+  networks?: Record<string, { aliases?: string[]; ipv4_address?: string; mac_address?: string } | null>;
+  mac_address?: string;
   dns?: string[];
   dns_search?: string[];
   restart?: string;

@@ -230,7 +230,7 @@ test('the plan names what the copy lacks and a stop loses, and refuses a small d
     planOf(originalOf({ services: {} }, { containers }), [], {
       bytes: 1e9,
       freeBytes,
-      canFreeze,
+      stopReason: canFreeze ? null : 'runtime',
       processes,
       refusals: [],
     });

@@ -11,7 +11,7 @@ export type CopyPlan = {
   bytes: number;
   /** What is interrupted and copied, and what the copy lacks. */
   notes: ResilienceMessage[];
-  /** What a stop would lose, on an engine that cannot freeze the project. It needs the user's consent. */
+  /** What a stop would lose, if the project cannot be frozen. It needs the user's consent. */
   losses: ResilienceMessage[];
   /** Why the project cannot be copied; empty if it can. */
   refusals: ResilienceMessage[];
@@ -20,10 +20,13 @@ export type CopyPlan = {
 /** The command lines of a running container's processes, and the programs that were started in it with `exec`. */
 export type Processes = { commandLines: readonly string[]; execs: readonly Exec[] };
 
+/** Why a project is stopped instead of frozen. */
+export type StopReason = 'runtime' | 'mac';
+
 export type Measurements = {
   bytes: number;
   freeBytes: number;
-  canFreeze: boolean;
+  stopReason: StopReason | null;
   /** By the container's id. */
   processes: ReadonlyMap<string, Processes>;
   refusals: ResilienceMessage[];
@@ -36,14 +39,15 @@ const SPARE_BYTES = 256e6;
 const SPARE_RATIO = 0.1;
 
 export function planOf(original: Original, services: readonly CopiedService[], measured: Measurements): CopyPlan {
-  const { bytes, freeBytes, canFreeze, processes, leftOut = [] } = measured;
+  const { bytes, freeBytes, stopReason, processes, leftOut = [] } = measured;
   const project = original.model.name;
   const running = original.containers.filter(isUp);
   const stops = [...new Set(running.map(({ service }) => service))].sort();
   const neededBytes = Math.round(bytes * (1 + SPARE_RATIO) + SPARE_BYTES);
   const disk = { needed: formatBytes(neededBytes), free: formatBytes(freeBytes) };
   const unsaved = running.flatMap((one) => unsavedIn(one, original, processes.get(one.id)));
-  const interruption = canFreeze ? 'resilience.copy.freezes' : 'resilience.copy.stops';
+  const interruption =
+    stopReason === null ? 'resilience.copy.freezes' : (`resilience.copy.stops.${stopReason}` as const);
   const notes = [
     ...(stops.length > 0 ? [message(interruption, { project, names: stops.join(', ') })] : []),
     ...running.flatMap(({ service, ports }) =>
@@ -61,7 +65,7 @@ export function planOf(original: Original, services: readonly CopiedService[], m
     message('resilience.copy.size', { project, size: formatBytes(bytes) }),
   ];
   const refusals = [...measured.refusals, ...(neededBytes > freeBytes ? [message('resilience.copy.disk', disk)] : [])];
-  const losses = canFreeze ? [] : unsaved.map((values) => message('resilience.copy.loses', values));
+  const losses = stopReason === null ? [] : unsaved.map((values) => message('resilience.copy.loses', values));
   return { project, stops, bytes, notes: distinct(notes), losses: distinct(losses), refusals: distinct(refusals) };
 }
 

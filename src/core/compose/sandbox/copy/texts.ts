@@ -7,7 +7,12 @@ export const copyTexts = {
     '{project} est mis en pause pendant la copie de ses données, et pendant qu’Orrery apprend les requêtes sur ses ports : {names}',
     '{project} se pausa mientras se copian sus datos, y mientras Orrery aprende las peticiones en sus puertos: {names}',
   ],
-  'resilience.copy.stops': [
+  'resilience.copy.stops.mac': [
+    'Off its networks, {project} would lose a configured MAC address, so it is stopped while its data is copied, and while Orrery learns requests: {names}',
+    'Hors de ses réseaux, {project} perdrait une adresse MAC configurée : il est arrêté pendant la copie de ses données, et pendant qu’Orrery apprend les requêtes : {names}',
+    'Fuera de sus redes, {project} perdería una dirección MAC configurada, así que se detiene mientras se copian sus datos, y mientras Orrery aprende las peticiones: {names}',
+  ],
+  'resilience.copy.stops.runtime': [
     'This runtime cannot pause {project} and free its ports, so it is stopped while its data is copied, and while Orrery learns requests: {names}',
     'Ce moteur ne peut pas mettre {project} en pause et libérer ses ports : il est arrêté pendant la copie de ses données, et pendant qu’Orrery apprend les requêtes : {names}',
     'Este motor no puede pausar {project} y liberar sus puertos, así que se detiene mientras se copian sus datos, y mientras Orrery aprende las peticiones: {names}',
@@ -52,10 +57,31 @@ export const copyTexts = {
     'Un autre conteneur a pris l’adresse de {name} : ses connexions ouvertes sont donc terminées',
     'Otro contenedor ha tomado la dirección de {name}, así que sus conexiones abiertas han terminado',
   ],
+  'resilience.copy.moved-port': [
+    'Docker has moved port {was} of {name} to {is}',
+    'Docker a déplacé le port {was} de {name} vers {is}',
+    'Docker ha movido el puerto {was} de {name} a {is}',
+  ],
+  'resilience.copy.differs.down': ['{name} no longer runs', '{name} ne tourne plus', '{name} ya no se ejecuta'],
+  'resilience.copy.differs.networks': [
+    '{name} was connected as {was}, and is now as {is}',
+    '{name} était connecté ainsi : {was}, et l’est maintenant ainsi : {is}',
+    '{name} estaba conectado como {was}, y ahora como {is}',
+  ],
+  'resilience.copy.differs.aliases': [
+    '{name} is no longer reached as {names}',
+    '{name} n’est plus joignable sous {names}',
+    'Ya no se llega a {name} como {names}',
+  ],
+  'resilience.copy.differs.port': [
+    'Port {port} of {name} no longer responds on this machine. Restart that container',
+    'Le port {port} de {name} ne répond plus sur cette machine. Redémarrez ce conteneur',
+    'El puerto {port} de {name} ya no responde en esta máquina. Reinicie ese contenedor',
+  ],
   'resilience.copy.back': [
-    'The copy is deleted. {project} {how, select, frozen {runs as before: the same containers and volumes, without a restart} stopped {was started again, with the same containers and volumes} other {was not running, and the copy could not write to its data}}',
-    'La copie est supprimée. {project} {how, select, frozen {tourne comme avant : mêmes conteneurs et volumes, sans redémarrage} stopped {a été relancé, avec les mêmes conteneurs et volumes} other {ne tournait pas, et la copie ne pouvait pas écrire dans ses données}}',
-    'La copia se ha eliminado. {project} {how, select, frozen {se ejecuta como antes: los mismos contenedores y volúmenes, sin reinicio} stopped {se volvió a iniciar, con los mismos contenedores y volúmenes} other {no estaba en ejecución, y la copia no podía escribir en sus datos}}',
+    'The copy is deleted. {project} {how, select, frozen {runs as before: the same containers and volumes, without a restart} stopped {was started again, with the same containers and volumes} changed {is not quite as it was} other {was not running, and the copy could not write to its data}}',
+    'La copie est supprimée. {project} {how, select, frozen {tourne comme avant : mêmes conteneurs et volumes, sans redémarrage} stopped {a été relancé, avec les mêmes conteneurs et volumes} changed {n’est pas tout à fait comme avant} other {ne tournait pas, et la copie ne pouvait pas écrire dans ses données}}',
+    'La copia se ha eliminado. {project} {how, select, frozen {se ejecuta como antes: los mismos contenedores y volúmenes, sin reinicio} stopped {se volvió a iniciar, con los mismos contenedores y volúmenes} changed {no está del todo como antes} other {no estaba en ejecución, y la copia no podía escribir en sus datos}}',
   ],
   'resilience.copy.replicas': [
     'The replicas of {service} start from their image, without their own files and anonymous volumes',

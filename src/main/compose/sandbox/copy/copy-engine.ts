@@ -4,6 +4,7 @@ import type { CopierJob } from '#protocol/copier.ts';
 import { runCopier, type CopierOptions } from '../../../shared/engine/docker/docker-engine-copier.ts';
 import { DockerCopies } from '../../../shared/engine/docker/docker-engine-copies.ts';
 import { DockerNetworks } from '../../../shared/engine/docker/docker-engine-networks.ts';
+import { portsFollowNetworks } from '../../../shared/engine/docker/docker-engine-port-probe.ts';
 import { DockerOriginals } from '../../../shared/engine/docker/docker-engine-originals.ts';
 import type { ContainerEngine } from '../../../shared/engine/engine.ts';
 import { startFileClient } from '../../../shared/engine/docker/docker-engine-file-client.ts';
@@ -21,9 +22,9 @@ export function copyEngine(engine: ContainerEngine) {
     engine,
     docker,
     originals,
-    /** A pause needs control groups, and Podman keeps the ports of a container that it has disconnected. */
+    /** A pause needs control groups. Podman keeps the ports of a container that it has disconnected, and others may. */
     canFreeze: async (): Promise<boolean> =>
-      !(await engine.info()).lacksControlGroups && !(await originals.traits()).isPodman,
+      !(await engine.info()).lacksControlGroups && !(await originals.traits()).isPodman && portsFollowNetworks(helpers),
     networks: new DockerNetworks(helpers),
     copies: new DockerCopies(helpers),
     image: helpers.image,

@@ -16,9 +16,11 @@ import { membersOf } from '../../outside/members.ts';
 import type { OutsideGuard } from '../../outside/outside-guard.ts';
 import { withContainerLogs } from '../../project/failure-logs.ts';
 import type { OpenCopy, OpenProject } from '../../project/open-project.ts';
-import type { Opening, Projects } from '../../project/projects.ts';
+import type { Opening } from '../../project/project-start.ts';
+import type { Projects } from '../../project/projects.ts';
 import type { ProjectSession } from '../../project/project-session.ts';
 import { copyEngine } from './copy-engine.ts';
+import type { Suspension } from './original/original-project.ts';
 import { ProjectCopy, type CopyContext, type FileAccess } from './project-copy.ts';
 import { untilReady } from './readiness.ts';
 import { checkNotCopied, removeAbandonedCopies } from './restore.ts';
@@ -50,16 +52,19 @@ export type CopyAccess = {
   /** See `Gateway`. */
   openGateway(hasCommand: boolean, signal: AbortSignal): Promise<AbortSignal>;
   closeGateway(): Promise<void>;
+  /** Whether the original is paused, as opposed to stopped. */
+  isFrozen: boolean;
 };
 
-/** The original's volumes that have a copy. */
-const volumesOf = ({ sources }: Survey): string[] =>
-  sources.flatMap(({ kind, source, content }) => (kind === 'volume' && content !== 'missing' ? source : []));
+const suspensionOf = ({ sources, isFrozen }: Survey): Suspension => ({
+  volumes: sources.flatMap(({ kind, source, content }) => (kind === 'volume' && content !== 'missing' ? source : [])),
+  isFrozen,
+});
 
 /** The original is suspended only while it is read. After a failure, the removal of the copy resumes it. */
 async function fillFromOriginal(copy: ProjectCopy, survey: Survey, signal: AbortSignal): Promise<void> {
   await copy.original.saveKeys(survey.keyStores, signal);
-  await copy.original.suspend('files', volumesOf(survey));
+  await copy.original.suspend('files', suspensionOf(survey));
   signal.throwIfAborted();
   await copy.fill(survey, signal);
   await settleAll([copy.original.resume(), copy.create(survey, signal)]);
@@ -116,7 +121,9 @@ export class CopyService {
           return opened;
         });
       },
-      'copy.room': async () => roomForCopies((await this.#context()).target, projects.required().session),
+      // Each further copy would stop and start the project twice more.
+      'copy.room': async () =>
+        this.access?.isFrozen ? roomForCopies((await this.#context()).target, projects.required().session) : 1,
       'copy.close': async () => {
         this.#opening?.cancel.abort();
         await this.#opening?.done;
@@ -217,14 +224,17 @@ export class CopyService {
     await session.refresh();
     checkHostApp(session, survey, late);
     await copy.startExecs(survey);
+    const endProgress = (): void => this.#services.projects.endProgress();
     this.access = {
       notes: notes.filter(({ text }) => /\.(?:lacks|left-out|not-ready)$/.test(text)),
       startFileClient: (services, mirrors) => copy.startFileClient(survey, services, mirrors),
       blocked,
       scripts: () => copy.scripts(survey),
       explain: (failure) => withBlockedHosts(failure, copy),
-      openGateway: (hasCommand, aborted) => copy.gateway.open(hasCommand, volumesOf(survey), aborted),
-      closeGateway: () => copy.gateway.close(),
+      openGateway: (hasCommand, aborted) =>
+        copy.gateway.open(hasCommand, suspensionOf(survey), aborted).finally(endProgress),
+      closeGateway: () => copy.gateway.close().finally(endProgress),
+      isFrozen: survey.isFrozen,
     };
   }
 

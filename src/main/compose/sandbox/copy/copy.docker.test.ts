@@ -141,6 +141,18 @@ describe('a running project', () => {
     await expectUntouched();
   });
 
+  test('the user learns that its ports are back, unless they have closed their tabs', async () => {
+    const client = await openPanel();
+    await client.call('copy.open', request);
+    const { addresses, ...lent } = await client.call('learning.start', undefined);
+    expect(lent).toMatchObject({ hasPorts: true, returned: [] });
+    expect(await client.call('learning.end', undefined)).toMatchObject({ hasPorts: false, returned: addresses });
+    await client.call('learning.start', undefined);
+    await client.call('learning.acknowledge', undefined);
+    expect(await client.call('learning.end', undefined)).toMatchObject({ hasPorts: false, returned: [] });
+    await client.call('copy.close', undefined);
+  });
+
   test('a container of another project is out of reach, and is named if it shares a volume', async () => {
     const image = await docker('inspect', '--format', '{{.Config.Image}}', `${name}-app`);
     const serve = ['-e', 'http.createServer((_, response) => response.end("reached")).listen(80)'];

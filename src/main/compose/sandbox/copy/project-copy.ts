@@ -302,15 +302,18 @@ export class ProjectCopy {
         (other === name || (model.image && original.model.services[other]?.image === model.image)),
     );
     const wanted = original.isAsRunning && first ? first.imageName : (this.#built.get(builder ?? '') ?? inFile);
-    const [current, base] = await Promise.all([originals.image(wanted), first ? originals.image(first.imageId) : null]);
+    const [current, base] = await Promise.all([originals.image(wanted), first ? originals.imageOf(first) : null]);
     const isSame = current !== null && current.layers === base?.layers;
-    if (single === null || single.state === 'created' || !(isSame || original.isAsRunning))
-      return { name: first && original.isAsRunning && !isSame ? first.imageId : wanted, base: null };
+    // Without its image, only a container's own files have the code that it runs.
+    const isOrphaned = original.isAsRunning && first !== undefined && base === null;
+    const source = isOrphaned ? first : (isSame || original.isAsRunning) && single?.state !== 'created' ? single : null;
+    if (source === null) return { name: original.isAsRunning && !isSame && base ? base.id : wanted, base: null };
     // The snapshot keeps the image's name, by which people recognize a service.
-    const [, repository = '', tag = 'latest'] = /([^/:@]+)(?::([\w.-]+))?(?:@.*)?$/.exec(single.imageName) ?? [];
-    const image = { repo: `${this.name}/${single.id.slice(0, 12)}/${plain(repository)}`, tag };
-    if (!this.#snapshots.has(single.id)) await copies.snapshot(this.#record, single.id, image);
-    this.#snapshots.add(single.id);
+    const [, repository = '', tag = 'latest'] = /([^/:@]+)(?::([\w.-]+))?(?:@.*)?$/.exec(source.imageName) ?? [];
+    const image = { repo: `${this.name}/${source.id.slice(0, 12)}/${plain(repository)}`, tag };
+    if (!this.#snapshots.has(source.id))
+      await copies[isOrphaned ? 'export' : 'snapshot'](this.#record, source.id, image);
+    this.#snapshots.add(source.id);
     return { name: `${image.repo}:${tag}`, base: original.isAsRunning ? base : current };
   }
 }

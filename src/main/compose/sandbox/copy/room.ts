@@ -14,8 +14,6 @@ async function memoryOf({ docker }: CopyEngine, node: string, id: string): Promi
 }
 
 export async function roomForCopies(target: CopyEngine, { containers }: ProjectSession): Promise<number> {
-  // Each further copy would stop and start the project twice more.
-  if (!(await target.canFreeze())) return 1;
   const running = containers.filter(({ container }) => container.state === 'running');
   const sizes = running.map(({ node, container }) => memoryOf(target, node, container.id).catch(() => Infinity));
   const copyBytes = (await Promise.all(sizes)).reduce((sum, bytes) => sum + bytes, 0);

@@ -6,7 +6,7 @@ import { missingServiceError, readConfig } from '#core/compose/project/images.ts
 import { message, type ResilienceMessage } from '#core/compose/resilience/message.ts';
 import { readModel, withServices, type ComposeModel } from '#core/compose/sandbox/copy/compose-model.ts';
 import { isHarmlessDevice, sourcesToCopy, type CopyVolume, type Source } from '#core/compose/sandbox/copy/layout.ts';
-import { isRedis, planOf, type CopyPlan, type Processes } from '#core/compose/sandbox/copy/plan.ts';
+import { isRedis, planOf, type CopyPlan, type Processes, type StopReason } from '#core/compose/sandbox/copy/plan.ts';
 import { dispensableAmong, hostAccessOf, isStorePort, refusalsOf } from '#core/compose/sandbox/copy/refusals.ts';
 import { copiedServices, isUp, type CopiedService, type Original } from '#core/compose/sandbox/copy/services.ts';
 import type { DataMount, Exec, OriginalContainer } from '#core/shared/services/original.ts';
@@ -32,6 +32,8 @@ export type Survey = {
   /** By service, the programs that `exec` has started in it, and the folders among its own files that may hold a database. */
   execs: Map<string, readonly Exec[]>;
   databaseFolders: Map<string, string[]>;
+  /** Whether the original can be paused, instead of being stopped. */
+  isFrozen: boolean;
   /** Null without `--app`. */
   host: HostFacts | null;
   plan: CopyPlan;
@@ -144,7 +146,8 @@ async function examine(
   const present = copied.filter(exists);
   const foldersOf = async ({ name, single }: CopiedService) =>
     [name, single === null ? [] : databaseFoldersIn(await target.originals.ownFiles(single.id))] as const;
-  const [folders, measured, layers, sockets, processes] = await Promise.all([
+  const [stopReason, folders, measured, layers, sockets, processes] = await Promise.all([
+    stopReasonOf(original, target),
     Promise.all(services.map(foldersOf)),
     target.copier({ kind: 'measure' }, { sources: present, signal }),
     Promise.all(services.map(async ({ single }) => (single === null ? 0 : target.originals.layerBytes(single.id)))),
@@ -160,7 +163,7 @@ async function examine(
   const plan = planOf(original, services, {
     bytes: [...layers, ...measured.sources.map(({ bytes }) => bytes)].reduce((sum, bytes) => sum + bytes, 0),
     freeBytes: measured.freeBytes,
-    canFreeze: await target.canFreeze(),
+    stopReason,
     processes,
     leftOut,
     refusals: [
@@ -183,9 +186,19 @@ async function examine(
     keyStores,
     execs,
     databaseFolders: new Map(folders),
+    isFrozen: stopReason === null,
     host: null,
     plan,
   };
+}
+
+/** Docker gives a container that it connects again a new MAC address, and forgets the configured one for good. */
+async function stopReasonOf({ model, containers }: Original, { canFreeze }: CopyEngine): Promise<StopReason | null> {
+  if (!containers.some(isUp)) return null;
+  const hasMac = Object.values(model.services).some(({ mac_address, networks = {} }) =>
+    [mac_address, ...Object.values(networks).map((network) => network?.mac_address)].some(Boolean),
+  );
+  return hasMac ? 'mac' : (await canFreeze()) ? null : 'runtime';
 }
 
 const processesIn = async (container: OriginalContainer, { docker, originals }: CopyEngine): Promise<Processes> => ({

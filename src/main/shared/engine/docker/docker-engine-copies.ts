@@ -2,6 +2,7 @@
  * Creates and removes the objects of a project's copy. They all carry the copy's name in a label, and the engine also
  * holds the record of what to restore, so that any Orrery process can finish for one that was killed.
  */
+import { text } from 'node:stream/consumers';
 import type Docker from 'dockerode';
 import { OrreryError } from '#protocol/errors.ts';
 import { COMPOSE_LABELS } from '#core/shared/services/container.ts';
@@ -48,6 +49,14 @@ export const learningLabels = (copy: CopyRef, owner: 'gateway' | 'script'): Reco
   ...copyLabels(copy),
   [LABELS.learning]: owner,
 });
+
+type ImageName = { repo: string; tag: string };
+
+/** As a line of a Dockerfile. */
+const labelsOfImage = (copy: CopyRef): string =>
+  `LABEL ${Object.entries({ ...copyLabels(copy), [COMPOSE_LABELS.project]: copy.name })
+    .map((pair) => pair.join('='))
+    .join(' ')}`;
 
 export class DockerCopies {
   readonly #helpers: Omit<DockerTapsOptions, 'hasControlGroups'>;
@@ -152,13 +161,27 @@ export class DockerCopies {
   }
 
   /** Saves a stopped or paused container's own files as an image, which only reads them. */
-  async snapshot(copy: CopyRef, id: string, image: { repo: string; tag: string }): Promise<void> {
+  async snapshot(copy: CopyRef, id: string, image: ImageName): Promise<void> {
     const { docker, call } = this.#helpers.client;
-    const labels = { ...copyLabels(copy), [COMPOSE_LABELS.project]: copy.name };
-    const changes = `LABEL ${Object.entries(labels)
-      .map(([key, value]) => `${key}=${value}`)
-      .join(' ')}`;
-    await call(docker.getContainer(id).commit({ ...image, changes, pause: false }), { limitMs: DATA_LIMIT_MS });
+    const commit = docker.getContainer(id).commit({ ...image, changes: labelsOfImage(copy), pause: false });
+    await call(commit, { limitMs: DATA_LIMIT_MS });
+  }
+
+  /** As `snapshot`, for a container whose image is gone. It takes longer, because it copies every file. */
+  async export(copy: CopyRef, id: string, image: ImageName): Promise<void> {
+    const { docker, call } = this.#helpers.client;
+    const [original, files] = [docker.getContainer(id), { repo: `${image.repo}/files`, tag: image.tag }];
+    const importing = async (): Promise<void> => {
+      const progress = await docker.importImage(await original.export(), { ...files, changes: labelsOfImage(copy) });
+      const error = /"error":"(.*)"/.exec(await text(progress))?.[1];
+      if (error !== undefined) throw new OrreryError('engine-failed', { reason: error });
+    };
+    await call(importing(), { limitMs: DATA_LIMIT_MS });
+    // An import has no settings, and a commit keeps those of its container.
+    const { Config } = await call(original.inspect());
+    const settings = { ...Config, Image: `${files.repo}:${files.tag}`, Labels: copyLabels(copy) };
+    const carrier = await call(docker.createContainer({ ...settings, HostConfig: { NetworkMode: 'none' } }));
+    await this.snapshot(copy, carrier.id, image).finally(() => this.#remove(carrier.id));
   }
 
   /** Includes what a script's `compose run` has left. */

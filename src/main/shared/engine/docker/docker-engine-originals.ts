@@ -99,6 +99,18 @@ export class DockerOriginals {
     return image && { ...launchOf(image.Config), id: image.Id, layers: String(image.RootFS.Layers) };
   }
 
+  /** Null if the engine has dropped the container's image, as the containerd store does when it is rebuilt. */
+  async imageOf({ imageId, imageName, manifest }: OriginalContainer): Promise<ImageFacts | null> {
+    const { docker, call } = this.#client;
+    const image = await this.image(imageId);
+    if (image !== null || manifest === undefined) return image;
+    const listing = docker.listImages({ manifests: true, filters: { reference: [imageName] } } as object);
+    const [same] = ((await call(listing)) as { Id: string; Manifests?: { ID: string }[] }[]).filter(({ Manifests }) =>
+      Manifests?.some(({ ID }) => ID === manifest),
+    );
+    return same === undefined ? null : this.image(same.Id);
+  }
+
   /** The size of what a container has written outside its mounts. */
   async layerBytes(id: string): Promise<number> {
     const { docker, call } = this.#client;
@@ -167,6 +179,7 @@ function readOriginal(inspected: Docker.ContainerInspectInfo, { time }: DockerCl
     graceMs: facts.lifecycle?.graceMs ?? 0,
     imageName: config.Image,
     imageId: inspected.Image,
+    manifest: (inspected as { ImageManifestDescriptor?: { digest: string } }).ImageManifestDescriptor?.digest,
     hostname: config.Hostname,
     healthTest: config.Healthcheck?.Test ?? [],
     healthGraceMs:

@@ -177,7 +177,7 @@ async function attachAndStart(client: DockerClient, tap: Docker.Container): Prom
 /** Where a tap runs: the arguments of the tap program, and the namespaces and capabilities of its container. */
 type TapPlacement = {
   arguments: string[];
-  rights: Pick<Docker.HostConfig, 'NetworkMode' | 'PidMode' | 'UsernsMode' | 'CapAdd'>;
+  rights: Pick<Docker.HostConfig, 'NetworkMode' | 'PidMode' | 'UsernsMode' | 'CapAdd' | 'PortBindings'>;
 };
 
 /**

@@ -17,6 +17,7 @@ import { WAIT_TIMEOUT_MS } from '#scripts/test/timeouts.ts';
 const asRoot = process.getuid?.() === 0 ? [] : ['sudo', '-n'];
 const run = (...command: string[]) => promisify(execFile)('env', [...asRoot, ...command]);
 const ip = (...args: string[]) => run('ip', ...args);
+const enter = (space: string): string[] => [...asRoot, 'nsenter', `--net=/run/netns/${space}`];
 const DOCKER_PORT = 2375;
 
 export type TestHost = {
@@ -24,6 +25,8 @@ export type TestHost = {
   address: string;
   /** The daemon's address, in the format of DOCKER_HOST. */
   docker: string;
+  /** The command that runs its arguments in this host's network. */
+  enter: string[];
   /** Brings its network link up or down. */
   plug(isIn: boolean): Promise<void>;
   /** Restarts its daemon; resolves when that responds. */
@@ -78,7 +81,7 @@ export async function startDockerHosts(count: number): Promise<TestHosts> {
         start();
         await awaitDaemon(address, path.join(folder, `${name}.log`));
       };
-      hosts.push({ name, address, docker: `tcp://${address}:${DOCKER_PORT}`, plug, restart });
+      hosts.push({ name, address, docker: `tcp://${address}:${DOCKER_PORT}`, enter: enter(space), plug, restart });
     }
     await Promise.all(hosts.map(({ name, address }) => awaitDaemon(address, path.join(folder, `${name}.log`))));
     const move = async () => {
@@ -130,9 +133,7 @@ function startDaemon(space: string, folder: string, address: string): ChildProce
   const daemon = spawn(
     'env',
     [
-      ...asRoot,
-      'nsenter',
-      `--net=/run/netns/${space}`,
+      ...enter(space),
       'setpriv',
       '--pdeathsig=TERM',
       'unshare',

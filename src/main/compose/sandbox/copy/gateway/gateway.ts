@@ -7,7 +7,7 @@ import { KeyedMutex, settleAll } from '../../../../shared/engine/concurrency.ts'
 import { learningLabels, type CopyRecord } from '../../../../shared/engine/docker/docker-engine-copies.ts';
 import type { CopyEngine } from '../copy-engine.ts';
 import { whenPortsAreFree } from '../free-ports.ts';
-import type { OriginalProject } from '../original/original-project.ts';
+import type { OriginalProject, Suspension } from '../original/original-project.ts';
 import { canInspectProcesses, endCommand, type Command } from './command-processes.ts';
 import { followRelay, type CopyNetworks, type RelayedPort } from './copy-networks.ts';
 import { Admission, connectedClients, isStore } from './other-clients.ts';
@@ -47,18 +47,18 @@ export class Gateway {
   /**
    * Returns a signal that aborts with `sandbox-refused` if another client turns up. Throws that for one that is
    * connected already, and `port-taken`. Call `close` in any case.
-   * @param volumes the original's, which a script that gets past the wrappers must not remove
+   * @param suspension its volumes must outlast a script that gets past the wrappers
    */
-  open(hasCommand: boolean, volumes: readonly string[], signal: AbortSignal): Promise<AbortSignal> {
+  open(hasCommand: boolean, suspension: Suspension, signal: AbortSignal): Promise<AbortSignal> {
     const { target, record, original } = this.#parts;
     return this.#turns.run('', async () => {
       signal.throwIfAborted();
       this.#isOpen = true;
       const clients = connectedClients(target, record.original, { hasCommand, signal });
-      await settleAll([clients, target.copies.holdVolumes(record, volumes)]);
+      await settleAll([clients, target.copies.holdVolumes(record, suspension.volumes)]);
       if ((await clients).length > 0) throw sandboxRefusal(record.original, await clients);
       signal.throwIfAborted();
-      await original.suspend('ports', volumes);
+      await original.suspend('ports', suspension);
       return this.#listen(hasCommand);
     });
   }

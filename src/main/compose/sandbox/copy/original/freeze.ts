@@ -49,17 +49,40 @@ export async function thaw(
     ({ name }: OriginalContainer) =>
     (error: unknown) =>
       void thawed.failures.push(`${name}: ${clauseOf(error)}`);
-  const releases: (() => Promise<void>)[] = [];
-  // The engine assigns the lowest free address.
-  wanted.sort((a, b) => addressNumber(a.endpoint.address) - addressNumber(b.endpoint.address));
-  for (const { container, endpoint } of wanted) {
+  const releases: Releases = new Map();
+  for (const { container, endpoint } of inOrderOfConnection(wanted)) {
     const address = await reconnect(target, container, endpoint, releases).catch(failed(container));
     if (address && address !== endpoint.address) thawed.moved.push(container.name);
   }
   const paused = containers.filter(({ state }) => state === 'paused');
   await Promise.all(paused.map((one) => target.docker.act(one.name, one.id, 'unpause').catch(failed(one))));
-  await Promise.allSettled(releases.map((release) => release()));
+  await Promise.allSettled([...releases.values()].map((release) => release()));
   return thawed;
+}
+
+type Connection = { container: OriginalContainer; endpoint: Endpoint };
+/** By network and address, what frees the placeholder that holds it. */
+type Releases = Map<string, () => Promise<void>>;
+
+/**
+ * The engine gives a container's next connection the next interface, and the network's lowest free address. So each
+ * container keeps its order, and as far as that allows, the lower addresses of a network come first.
+ */
+function* inOrderOfConnection(connections: readonly Connection[]): Generator<Connection> {
+  const pending = new Set(connections);
+  const isLowest = ({ endpoint }: Connection): boolean =>
+    ![...pending].some(
+      (rival) =>
+        rival.endpoint.network === endpoint.network &&
+        addressNumber(rival.endpoint.address) < addressNumber(endpoint.address),
+    );
+  while (pending.size > 0) {
+    const due = [...Map.groupBy(pending, ({ container }) => container).values()].flatMap((own) => own.slice(0, 1));
+    for (const next of [due.find(isLowest) ?? due[0] ?? []].flat()) {
+      pending.delete(next);
+      yield next;
+    }
+  }
 }
 
 /** Returns the container's address. Open connections survive only at the old one, so placeholders take the gaps below it. */
@@ -67,17 +90,20 @@ async function reconnect(
   { networks, engine }: CopyEngine,
   { id, endpoints, state }: OriginalContainer,
   { network, address: wanted, settings }: Endpoint,
-  releases: (() => Promise<void>)[],
+  releases: Releases,
 ): Promise<string> {
   const current = endpoints.find((one) => one.network === network);
   if (current && settings.Aliases.every((alias) => current.settings.Aliases.includes(alias))) return current.address;
   // At a start, the engine connects a container without networks to its first one, but without its aliases.
   if (current) await networks.disconnect(id, network);
+  await releases.get(`${network} ${wanted}`)?.();
   for (;;) {
     const address = await whenPortsAreFree(() => networks.connect(id, network, settings));
     const isInGap = state === 'paused' && addressNumber(address) < addressNumber(wanted);
-    if (!isInGap || engine.taps === undefined || releases.length === GAPS_MAX) return address;
+    if (!isInGap || engine.taps === undefined || releases.size === GAPS_MAX) return address;
     await networks.disconnect(id, network);
-    releases.push(await engine.taps.takeAddresses(network, [address]).catch(() => () => Promise.resolve()));
+    const release = await engine.taps.takeAddresses(network, [address]).catch(() => null);
+    if (release === null) return whenPortsAreFree(() => networks.connect(id, network, settings));
+    releases.set(`${network} ${address}`, release);
   }
 }

@@ -7,6 +7,7 @@ import type { OriginalContainer } from '#core/shared/services/original.ts';
 import type { CopyRecord } from '../../../../shared/engine/docker/docker-engine-copies.ts';
 import type { CopyEngine } from '../copy-engine.ts';
 import { freeze, thaw, type Thawed } from './freeze.ts';
+import { differencesOf, endpointsInOrder, observe, type Observation } from './observation.ts';
 import { startOriginal, stopOriginal } from './stop.ts';
 
 /**
@@ -25,6 +26,11 @@ export async function resumeOriginal(target: CopyEngine, copy: CopyRecord, mayBe
 
 export const isOriginalDamaged = (error: unknown): boolean => toOrreryError(error).code === 'original-not-started';
 
+/** How long a published port may take to respond again: after a thaw, and after a start. */
+const PORTS_MS = { frozen: 5_000, stopped: 60_000 };
+
+/** `volumes` are those that have a copy. Unless it `isFrozen`, the original is stopped. */
+export type Suspension = { volumes: readonly string[]; isFrozen: boolean };
 type Before = { containers: OriginalContainer[]; volumes: string[] };
 
 export class OriginalProject {
@@ -32,6 +38,8 @@ export class OriginalProject {
   readonly #record: CopyRecord;
   readonly #onProgress: (text: string) => void;
   readonly #moved = new Set<string>();
+  /** Its containers before they first lost their networks, by id. */
+  readonly #observed = new Map<string, Observation>();
   #before: Before | null = null;
   #how: 'idle' | 'frozen' | 'stopped' = 'idle';
   #damage: OrreryError | null = null;
@@ -51,16 +59,23 @@ export class OriginalProject {
   }
 
   /** Keeps its files from changing. With `ports`, it also gives those up. Call `resume` even if this fails. */
-  async suspend(what: 'files' | 'ports', volumes: readonly string[]): Promise<void> {
+  async suspend(what: 'files' | 'ports', { volumes, isFrozen }: Suspension): Promise<void> {
     const [target, record] = [this.#target, this.#record];
     const containers = await target.originals.containers(record.original);
     this.#before = { containers, volumes: [...volumes] };
     let running = containers.filter(isUp);
     if (running.length === 0) return;
-    this.#how = (await target.canFreeze()) ? 'frozen' : 'stopped';
-    this.#onProgress(`${this.#how === 'frozen' ? 'pausing' : 'stopping'} ${record.original}`);
-    if (this.#how === 'frozen') {
-      const frozen = running.map(({ id, endpoints }) => ({ id, endpoints: what === 'ports' ? endpoints : [] }));
+    this.#how = isFrozen ? 'frozen' : 'stopped';
+    const losesNetworks = what === 'ports' || !isFrozen;
+    const observations = await Promise.all(losesNetworks ? running.map((container) => observe(target, container)) : []);
+    for (const seen of observations)
+      if (!this.#observed.has(seen.container.id)) this.#observed.set(seen.container.id, seen);
+    this.#onProgress(`${isFrozen ? 'pausing' : 'stopping'} ${record.original}`);
+    if (isFrozen) {
+      const frozen = running.map(({ id }, index) => ({
+        id,
+        endpoints: observations[index] ? endpointsInOrder(observations[index]) : [],
+      }));
       await target.copies.record(record, 'frozen', JSON.stringify(frozen));
       record.frozen = frozen;
       const restarting = await freeze(target, frozen);
@@ -93,13 +108,29 @@ export class OriginalProject {
     throw (this.#damage = new OrreryError('original-not-started', { project: record.original, reason }));
   }
 
-  /** What was checked when it last came back. Throws what `resume` has thrown. */
-  outcome(): ResilienceMessage[] {
+  /** Compares it with how it was, and says what was checked. Throws what `resume` has thrown. */
+  async outcome(): Promise<ResilienceMessage[]> {
     if (this.#damage !== null) throw this.#damage;
-    return [
+    const [project, how] = [this.#record.original, this.#how];
+    const containers = this.#observed.size === 0 ? [] : await this.#target.originals.containers(project);
+    const options = {
+      wasRestarted: how === 'stopped',
+      deadline: AbortSignal.timeout(how === 'idle' ? 0 : PORTS_MS[how]),
+    };
+    const compared = [...this.#observed].map(([id, before]) =>
+      differencesOf(
+        this.#target,
+        before,
+        containers.find((one) => one.id === id),
+        options,
+      ),
+    );
+    const notes = [
       ...[...this.#moved].map((name) => message('resilience.copy.moved', { name })),
-      message('resilience.copy.back', { project: this.#record.original, how: this.#how }),
+      ...(await Promise.all(compared)).flat(),
     ];
+    const isChanged = notes.some(({ text }) => text !== 'resilience.copy.moved-port');
+    return [...notes, message('resilience.copy.back', { project, how: isChanged ? 'changed' : how })];
   }
 
   async #changesSince(before: Before): Promise<string[]> {
