@@ -58,6 +58,7 @@ test('a weak spot under learned requests is found, fixed and retested @docker @r
     expect(await (await fetch(new URL('/buy', site), form)).text()).toContain('One seat for Ada');
     await expect(page.getByRole('img', { name: 'api → seats: Reached' })).toBeVisible();
     await page.getByRole('button', { name: 'Done' }).click();
+    await page.getByRole('button', { name: 'The tabs are closed' }).click();
     await expect(page.getByRole('table', { name: 'Writes' })).toContainText('POST web:8000/buy');
     await expect(page.getByText('The project’s usual ports lead to the original')).toBeVisible();
     await expect(page.getByRole('img', { name: 'api → seats: Reached' })).toBeVisible();

@@ -36,10 +36,13 @@ test('a double payment is found on a copy, and fixed @docker @postgres @curl @jq
     await expect(page.getByText(`${name} is paused while its data is copied`)).toBeVisible();
     await press('Start the sandbox');
     const site = await page.getByRole('link', { name: /^http:/ }).innerText();
-    for (const write of ['order', 'pay']) await fetch(new URL(write, site), { method: 'POST' });
-    await expect(rowOf('pay')).toContainText('db: orders, db: wallet');
+    await fetch(new URL('order', site), { method: 'POST' });
+    await expect(rowOf('order')).toBeVisible();
+    // The application's tab still leads to the copy.
     await page.reload();
-    await expect(page.getByRole('alert')).toContainText('Learning ended when the window was reloaded');
+    await expect(rowOf('order')).toBeVisible();
+    await fetch(new URL('pay', site), { method: 'POST' });
+    await expect(rowOf('pay')).toContainText('db: orders, db: wallet');
   });
 
   await test.step('a cell shows the rows, expected beside seen', async () => {
@@ -47,6 +50,8 @@ test('a double payment is found on a copy, and fixed @docker @postgres @curl @jq
     await page.getByRole('group', { name: 'Faults' }).getByRole('button', { name: 'All or none' }).click();
     for (const fault of ['Cut', 'Twice']) await page.getByRole('checkbox', { name: fault }).check();
     await press('Run the test');
+    await expect(page.getByRole('dialog')).toContainText('will lead to the real project again');
+    await press('The tabs are closed');
     // Each run begins with `compose up`, which has taken minutes while other tests kept Docker busy.
     await expect(page.getByRole('region', { name: 'Partial write' })).toBeVisible({ timeout: TEST_TIMEOUT_MS });
     await expect(page.getByRole('heading', { name: /^2 weak spots; 2 of 2 writes tested on a copy/ })).toBeVisible();
@@ -138,6 +143,7 @@ test('an application on the host is tested from the window @docker @resilience',
   await page.getByRole('group', { name: 'Faults' }).getByRole('button', { name: 'All or none' }).click();
   await page.getByRole('checkbox', { name: 'Cut' }).check();
   await button('Run the test').click();
+  await button('The tabs are closed').click();
   await expect(page.getByRole('heading', { name: /^1 weak spot; 1 of 1 write/ })).toBeVisible({
     timeout: TEST_TIMEOUT_MS,
   });

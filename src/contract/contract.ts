@@ -36,7 +36,13 @@ import { CLUSTER_NAME, WORKERS_MAX } from './names.ts';
 import { failoverStart, type FailoverState } from './failover-schema.ts';
 import { resilienceMethods } from './resilience-schema.ts';
 import { sandboxMethods } from './sandbox-schema.ts';
-import { keptScenario, type KeptScenario, scenarioStart, type ScenarioState } from './scenarios-schema.ts';
+import {
+  keptScenario,
+  scenarioSave,
+  type KeptScenario,
+  scenarioStart,
+  type ScenarioState,
+} from './scenarios-schema.ts';
 import { storeMethods } from './stores-schema.ts';
 
 /**
@@ -317,9 +323,10 @@ export const contract = {
 
   /** The user's scenarios and the built-in ones. */
   'scenarios.list': call<KeptScenario[]>()(nothing),
-  /** Saves a user's scenario, even an invalid draft. */
-  'scenarios.keep': call<null>()(keptScenario),
-  'scenarios.remove': call<null>()(keptScenario.pick({ id: true })),
+  /** Saves a user's scenario, even an invalid draft. Throws `conflict` if its file has another text than `replaces`. */
+  'scenarios.keep': call<null>()(scenarioSave),
+  /** Resolves with the text that the file had, if any. */
+  'scenarios.remove': call<string | null>()(keptScenario.pick({ id: true })),
   /**
    * Closes the running cluster or project, and runs a scenario. Throws `conflict` if `closes` does not name what is
    * running. May also throw `bad-scenario` or `remote-target`.

@@ -25,8 +25,10 @@ export type LearningState = {
   addresses: string[];
   requests: LearnedRequest[];
   notes: ResilienceMessage[];
-  /** Whether the capture has ended because its client was gone, as after a reload. */
-  wasAbandoned: boolean;
+  /** Whether a copy has the original's ports for a user who clicks. */
+  hasPorts: boolean;
+  /** The URLs that have come to lead to the original again without the user's `learning.acknowledge`. */
+  returned: string[];
   /** Set while a run waits for `learning.renew`. */
   needsLogin: boolean;
   /** Counts those waits, because a stream may skip the state between two. */
@@ -43,6 +45,10 @@ export const learningMethods = {
    * but the copy's script uses them.
    */
   'learning.capture': stream<LearningState>()(z.strictObject({ hasCommand: z.boolean() }).optional()),
+  /** As `learning.capture`, but the capture outlasts the caller, as a window that is reloaded. Resolves when it has begun. */
+  'learning.start': call<LearningState>()(nothing),
+  /** The user knows that the ports go back to the original, or have done so. */
+  'learning.acknowledge': call<null>()(nothing),
   /** Ends the capture. */
   'learning.end': call<LearningState>()(nothing),
   /** Ends the capture, tries the reads, and chooses those that reach the most. `preferred` are a baseline's requests. */

@@ -31,7 +31,8 @@ import { type Notice, noticeOf } from './shared/desktop/notices.ts';
 import { notify } from './shared/desktop/notifications.ts';
 import { followPreferences, type Preferences } from './shared/desktop/preferences.ts';
 import { chooseQuit, createQuitSequence, type QuitIntent } from './shared/desktop/quit-choice.ts';
-import { askQuit } from './shared/desktop/quit-question.ts';
+import { askQuit, askToCloseTabs } from './shared/desktop/quit-question.ts';
+import { lentAddresses } from './shared/system/lent-ports.ts';
 import { trayView } from './shared/desktop/tray-view.ts';
 import { SaveOutcomes } from './shared/desktop/save-outcomes.ts';
 import { createTray } from './shared/desktop/tray.ts';
@@ -133,6 +134,7 @@ async function start(): Promise<void> {
   const published = await publishPanel({ home, handlers, folder: rendererFolder, port: 0, onFault });
   const client = localClient(handlers, 'user');
   const quitSequence = createQuitSequence({
+    mayReturnPorts: async () => askToCloseTabs(await lentAddresses(client), translate),
     choose: async (intent) => chooseQuit(intent, await handlers['cluster.picture'](undefined), await freeName(client)),
     ask: (question) => askQuit(question, translate),
     close: async (keep) => {

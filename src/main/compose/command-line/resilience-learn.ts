@@ -139,11 +139,14 @@ async function whileUsed<Result>(
     const addresses = started.done ? '' : started.value.addresses.join(' ');
     let end: CommandEnd = { failure: null, output: '' };
     if (addresses !== '') {
-      const action = learnFrom === undefined ? 'use the application, then press Enter' : 'running the command';
+      const use = `use the application, ${inPlace ? '' : 'close its tabs, '}then press Enter`;
+      const action = learnFrom === undefined ? use : 'running the command';
       ports.stderr(`learning requests at ${addresses}: ${action}\n`);
       if (isFirst) printAsLearned(ports, client, ended).catch(() => undefined);
-      if (learnFrom === undefined) await untilEnter(ended);
-      else end = await runCommand(learnFrom, ended, script);
+      if (learnFrom !== undefined) end = await runCommand(learnFrom, ended, script);
+      else await untilEnter(ended);
+      if (learnFrom === undefined && !inPlace)
+        ports.stderr(`warning: from now on, ${addresses} leads to the real project again\n`);
     }
     ended.throwIfAborted();
     return { ...end, result: end.failure === null || (isFirst && !inPlace) ? await finish() : null };

@@ -1,10 +1,22 @@
 /** Watches a project's start, and rolls it back if it fails. */
 import { OrreryError, toOrreryError } from '#protocol/errors.ts';
 import type { ClosedProject, DiscoveredProject } from '#contract/contract.ts';
+import type { ProjectInfo } from '#core/shared/services/project.ts';
 import { pause } from '../../shared/engine/concurrency.ts';
 import type { ComposeRunner, RunTarget } from './compose-runner.ts';
 import { NOTHING_STARTED } from './compose-tool.ts';
 import { withContainerLogs } from './failure-logs.ts';
+
+/** How to close a project: leave it running, take it down, or restore the state that it had before it was opened. */
+export type End = 'leave' | 'down' | 'as-before';
+/**
+ * An `open` call in progress. If the call is cancelled, the project is closed in the way that `then` specifies, and the
+ * result is stored in `closed`.
+ */
+export type Opening = { cancelling: AbortController; done: Promise<unknown>; then: End; closed: ClosedProject | null };
+
+export const endOf = (then: End, before: ProjectInfo['before']): ClosedProject['end'] =>
+  then === 'as-before' ? ({ running: 'leave', stopped: 'stop', absent: 'down' } as const)[before] : then;
 
 /** Poll interval for a starting project's first running container. */
 const POLL_MS = 300;

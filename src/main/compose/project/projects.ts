@@ -27,7 +27,7 @@ import {
 } from './find-project.ts';
 import { findOrphanedProject } from './orphaned-project.ts';
 import { OpenProject, type OpenCopy, type OpenProjectOptions, type SuspendedProject } from './open-project.ts';
-import { firstRunning, rollBack } from './project-start.ts';
+import { endOf, firstRunning, rollBack, type End, type Opening } from './project-start.ts';
 import type { ProjectSession } from './project-session.ts';
 
 /** Maximum wait for the first running container. After that, the dependent services are started anyway. */
@@ -43,13 +43,6 @@ export type ProjectsOptions = OpenProjectOptions & {
   detachCluster(): Promise<DetachedCluster | null>;
 };
 
-/** How to close a project: leave it running, take it down, or restore the state that it had before it was opened. */
-type End = 'leave' | 'down' | 'as-before';
-/**
- * An `open` call in progress. If the call is cancelled, the project is closed in the way that `then` specifies, and the
- * result is stored in `closed`.
- */
-export type Opening = { cancelling: AbortController; done: Promise<unknown>; then: End; closed: ClosedProject | null };
 type BringUpOptions = {
   resolved: ResolvedProject;
   /** Whether the caller chose the name, so that Compose must not derive it from this process's variables. */
@@ -115,6 +108,11 @@ export class Projects {
   /** The open project; null when there is none. */
   get session(): ProjectSession | null {
     return this.#open?.session ?? null;
+  }
+
+  /** Ends the progress line of work that is no opening, closing or Compose operation. */
+  endProgress(): void {
+    this.#options.onProgress(null);
   }
 
   /** Registers a hook that is awaited before a project closes, to stop any work that still acts on the project. */
@@ -391,6 +389,3 @@ export class Projects {
     return { engine, docker: engine.projects };
   }
 }
-
-const endOf = (then: End, before: ProjectInfo['before']): ClosedProject['end'] =>
-  then === 'as-before' ? ({ running: 'leave', stopped: 'stop', absent: 'down' } as const)[before] : then;

@@ -14,15 +14,17 @@ import { message, type ResilienceMessage } from '#core/compose/resilience/messag
 import { jobCalls, proposeRequests, reachOf, usualCalls } from '#core/compose/resilience/planning/propose-requests.ts';
 import { gapOfRate } from '#core/compose/resilience/planning/request-rate.ts';
 import { serviceOf } from '#core/compose/resilience/recording/recorder.ts';
-import { hasFinished, isDown, type NodeSnapshot } from '#core/shared/state/cluster-snapshot.ts';
+import type { NodeSnapshot } from '#core/shared/state/cluster-snapshot.ts';
 import { Latest } from '../../shared/latest.ts';
 import type { OutsideGuard } from '../outside/outside-guard.ts';
 import { OutsideDeclined } from '../outside/visit.ts';
 import type { CopyAccess } from '../sandbox/copy/copy-service.ts';
 import type { Chain } from './learned-steps.ts';
 import { startCapture, type Capture, type TapOf } from './learning-capture.ts';
+import { LentPorts } from './lent-ports.ts';
 import { Notebook } from './learning-notebook.ts';
 import { WRITES_NEED_COPY } from './in-place.ts';
+import { notesOn } from './learning-notes.ts';
 import { LearningResults } from './learning-results.ts';
 import { Trials, type Trial } from './learning-trials.ts';
 import { WriteTrial } from './learning-write.ts';
@@ -37,7 +39,8 @@ const NOTHING: LearningState = {
   addresses: [],
   requests: [],
   notes: [],
-  wasAbandoned: false,
+  hasPorts: false,
+  returned: [],
   needsLogin: false,
   renewals: 0,
 };
@@ -84,8 +87,7 @@ export class LearningService {
   #phase: LearningState['phase'] = 'idle';
   /** Set while a capture ends for the trial of its reads. An idle phase in between would invite a click that is then lost. */
   #isHandingOver = false;
-  /** Whether the latest capture has ended because its client was gone, as after a reload. */
-  #wasAbandoned = false;
+  readonly #ports = new LentPorts();
   #addresses: string[] = [];
   /** The project's connections; null until the reads have been tried. */
   #connections: string[] | null = null;
@@ -109,6 +111,8 @@ export class LearningService {
   get handlers(): HandlersOf<'learning'> {
     return {
       'learning.capture': (input, signal) => this.#captureRequests(input?.hasCommand === true, signal),
+      'learning.start': () => this.#start(),
+      'learning.acknowledge': async () => (this.#ports.acknowledge(), this.#enter(this.#phase), null),
       'learning.end': () => this.endCapture(),
       'learning.propose': (input, context) => this.#propose(input, context?.signal),
       'learning.choose': (choice, context) => this.#choose(choice, context?.signal),
@@ -126,7 +130,7 @@ export class LearningService {
     this.#forgetting.abort();
     this.#renewal?.done(false);
     [this.#forgetting, this.#notebook, this.#connections] = [new AbortController(), new Notebook(), null];
-    [this.#capture, this.#addresses, this.#wasAbandoned] = [null, [], false];
+    [this.#capture, this.#addresses] = [null, []];
     this.#results = new LearningResults(this.#notebook);
     this.#guard.forget();
     this.#enter('idle');
@@ -179,6 +183,14 @@ export class LearningService {
     return hasLoggedIn && notebook.requests.size > 0 ? notebook : null;
   }
 
+  async #start(): Promise<LearningState> {
+    const capture = this.#captureRequests(false, new AbortController().signal);
+    await capture.next();
+    // A later failure ends the capture, which the state shows.
+    capture.next().catch(() => undefined);
+    return this.#state.value;
+  }
+
   async *#captureRequests(hasCommand: boolean, closed: AbortSignal): AsyncGenerator<LearningState> {
     this.#requireIdle();
     if (this.#renewal === null) this.#startAfresh();
@@ -208,6 +220,7 @@ export class LearningService {
       watched.catch(() => undefined);
       const refused = await copy?.openGateway(hasCommand, signal);
       refused?.addEventListener('abort', () => done.abort());
+      if (copy !== null && !hasCommand) this.#ports.lend(capture.addresses);
       const end = async (): Promise<void> => {
         await Promise.all([capture.end().then(() => watched), copy?.closeGateway()]);
         refused?.throwIfAborted();
@@ -217,13 +230,12 @@ export class LearningService {
       await watched.finally(() => refused?.throwIfAborted());
     } finally {
       done.abort();
+      this.#ports.giveBack();
+      this.#enter(this.#phase);
       // Whoever ends the capture or deletes the copy gets a failure.
       await copy?.closeGateway().catch(() => undefined);
       client.close();
-      if (this.#phase === 'capturing' && !this.#isHandingOver) {
-        this.#wasAbandoned = closed.aborted;
-        this.#enter('idle');
-      }
+      if (this.#phase === 'capturing' && !this.#isHandingOver) this.#enter('idle');
     }
   }
 
@@ -362,28 +374,21 @@ export class LearningService {
     this.#phase = phase;
     const requests = this.#results.list((edge) => nameOf(edge, this.#nodes));
     const login = { needsLogin: this.#renewal !== null, renewals: this.#renewals };
-    const wasAbandoned = this.#wasAbandoned && phase === 'idle';
-    this.#state.set({ phase, addresses: this.#addresses, requests, notes: this.#notes(), wasAbandoned, ...login });
+    this.#state.set({
+      phase,
+      addresses: this.#addresses,
+      requests,
+      notes:
+        this.#connections === null
+          ? (this.copy()?.blocked.notes ?? [])
+          : notesOn(this.#notebook, this.#results, {
+              nodes: this.#nodes,
+              addresses: this.#addresses,
+              connections: this.#connections,
+            }),
+      ...this.#ports.state,
+      ...login,
+    });
     return this.#state.value;
-  }
-
-  #notes(): ResilienceMessage[] {
-    const { requests, notes } = this.#notebook;
-    if (this.#connections === null) return this.copy()?.blocked.notes ?? [];
-    const exits = this.#nodes
-      .filter((node) => isDown(node) && (!hasFinished(node) || requests.size === 0))
-      .map(({ node, tombstone }) =>
-        message('resilience.learn.exited', { service: node, code: tombstone?.exitCode ?? '?' }),
-      );
-    if (requests.size === 0) {
-      const isExplained =
-        notes.length > 0 ||
-        this.#nodes.some((node) => isDown(node) && (!hasFinished(node) || this.#addresses.length === 0));
-      return [...exits, ...notes, ...(isExplained ? [] : [message('resilience.learn.host')])];
-    }
-    const reached = this.#results.ofChosen.flatMap(({ connections }) => connections);
-    const names = this.#connections.filter((connection) => !reached.includes(connection)).join(', ');
-    const unreached = names === '' ? [] : [message('resilience.learn.unreached', { names })];
-    return [...exits, ...this.#results.omissions, ...unreached, ...notes];
   }
 }

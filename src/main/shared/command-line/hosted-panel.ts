@@ -10,6 +10,7 @@ import { describeClosed } from './cluster-report.ts';
 import { toExitCode, describeFailure, EXIT, type ExitCode, exitCodeOf } from './exit.ts';
 import { localClient } from './panel-client.ts';
 import type { CommandPorts } from './ports.ts';
+import { lentAddresses } from '../system/lent-ports.ts';
 import { type ClusterUpdate, startAndWait, waitFor } from '../system/wait-for.ts';
 
 const STEPS: Readonly<Record<ProgressStep, string>> = {
@@ -51,7 +52,8 @@ export async function hostPanel(
   const reportError = (error: unknown) => {
     if (error instanceof Stopped) return;
     ports.stderr(`${describeFailure(error)}\n`);
-    code = exitCodeOf(error);
+    // A failed cleanup does not hide a failed test.
+    if (code !== EXIT.failed) code = exitCodeOf(error, ports.givesVerdict);
   };
   try {
     const panel = await ports.openPanel();
@@ -68,6 +70,7 @@ export async function hostPanel(
     cleanups.push(() => host.close());
     const client = localClient(panel.handlers);
     cleanups.unshift(
+      () => warnOfTabs(ports, client, unattended.signal),
       () => leaveProject(ports, client, unattended.signal),
       () => client.close(),
     );
@@ -83,6 +86,16 @@ export async function hostPanel(
     }
   }
   return code;
+}
+
+/** The ports stay with the copy until an interactive user has closed the application's tabs. */
+async function warnOfTabs(ports: CommandPorts, client: Client, unattended: AbortSignal): Promise<void> {
+  const addresses = (await lentAddresses(client)).join(', ');
+  if (addresses === '') return;
+  ports.stderr(`warning: close your tabs of ${addresses}, which will lead to the real project again\n`);
+  const signalled = once(unattended, 'abort').then(() => true);
+  if (ports.confirm !== null && !unattended.aborted)
+    await Promise.race([ports.confirm('Continue once they are closed.'), signalled]);
 }
 
 /**

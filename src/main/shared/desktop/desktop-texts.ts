@@ -57,6 +57,16 @@ const TEXTS = {
     'Salir y conservar sus datos como {name}',
   ],
   cancel: ['Cancel', 'Annuler', 'Cancelar'],
+  quitTabsTitle: [
+    'Close the application’s tabs first',
+    'Fermez d’abord les onglets de l’application',
+    'Cierre primero las pestañas de la aplicación',
+  ],
+  quitTabsText: [
+    '{addresses} will lead to the real project again. A click there then changes real data.',
+    '{addresses} mènera de nouveau au vrai projet. Un clic y modifiera alors de vraies données.',
+    '{addresses} volverá a llevar al proyecto real. Un clic allí cambiará entonces datos reales.',
+  ],
   quitTitle: ['Quit Orrery?', 'Quitter Orrery ?', '¿Salir de Orrery?'],
   quitText: [
     '{nodes} nodes are running. Keep their data as {name} for the next start, or remove the cluster and delete its data.',

@@ -63,6 +63,8 @@ export function quitLabels(
 }
 
 type QuitPorts = {
+  /** Asks a user who is clicking through a sandbox to close its tabs; false when they cancel. */
+  mayReturnPorts(): Promise<boolean>;
   /** Applies `chooseQuit` to the current cluster snapshot. */
   choose(intent: QuitIntent): Promise<QuitChoice>;
   /** Asks the user; null when they cancel. */
@@ -91,7 +93,7 @@ export function createQuitSequence(ports: QuitPorts) {
     return reply === null ? null : decide(reply);
   };
   const run = async (intent: QuitIntent): Promise<void> => {
-    const disposition = await decide(intent);
+    const disposition = intent === 'signal' || (await ports.mayReturnPorts()) ? await decide(intent) : null;
     // While the dialog was open, a signal may have started the shutdown already.
     if (state !== 'asking') return;
     state = disposition === null ? 'running' : 'closing';

@@ -4,10 +4,15 @@ import { createQuitSequence, type QuitDisposition, type QuitChoice, type QuitInt
 const keeping = (keepAs: string | null): QuitDisposition => ({ keepAs, project: 'as-before' });
 const settled = () => new Promise((resolve) => setImmediate(resolve));
 
-function setUp(close: (keep: QuitDisposition) => Promise<void>, answers: ('remove' | 'keep' | null)[] = []) {
+function setUp(
+  close: (keep: QuitDisposition) => Promise<void>,
+  answers: ('remove' | 'keep' | null)[] = [],
+  tabsAreClosed = true,
+) {
   const told: unknown[] = [];
   let prevented = 0;
   const order = createQuitSequence({
+    mayReturnPorts: async () => tabsAreClosed,
     choose: async (wish: QuitIntent): Promise<QuitChoice> =>
       wish === 'ask' && answers.length > 0
         ? { do: 'ask', question: { keepAs: 'x', nodes: 8 } }
@@ -65,4 +70,16 @@ test('a failed cleanup is reported and the app still exits', async () => {
   ask();
   await settled();
   expect(told).toEqual([keeping(null), failure, 1]);
+});
+
+test('a user who has not closed the tabs of a sandbox does not quit, but a signal does', async () => {
+  const { told, order } = setUp(() => Promise.resolve(), [], false);
+  for (const intent of ['ask', 'keep', 'remove'] as const) {
+    order.quit(intent);
+    await settled();
+  }
+  expect(told).toEqual([]);
+  order.quit('signal');
+  await settled();
+  expect(told).toEqual([keeping(null), 0]);
 });

@@ -1,5 +1,5 @@
 /** Asks what to do with the cluster or project, in a native dialog that also works without a window. */
-import { dialog } from 'electron';
+import { dialog, type MessageBoxOptions } from 'electron';
 import type { ProjectInfo } from '#core/shared/services/project.ts';
 import { panelWindows } from './guide-window.ts';
 import { QUIT_BUTTONS, quitLabels, type QuitQuestion } from './quit-choice.ts';
@@ -15,9 +15,21 @@ export async function askQuit(question: QuitQuestion, t: DesktopTranslate): Prom
     defaultId: 0,
     cancelId: QUIT_BUTTONS.indexOf(null),
   };
+  return QUIT_BUTTONS[await show(options)] ?? null;
+}
+
+/** Resolves with whether the user has closed their tabs of these addresses, if there are any. */
+export async function askToCloseTabs(addresses: readonly string[], t: DesktopTranslate): Promise<boolean> {
+  if (addresses.length === 0) return true;
+  const texts = { message: t('quitTabsTitle'), detail: t('quitTabsText', { addresses: addresses.join(', ') }) };
+  return (
+    (await show({ type: 'warning', ...texts, buttons: [t('cancel'), t('quit')], defaultId: 0, cancelId: 0 })) === 1
+  );
+}
+
+async function show(options: MessageBoxOptions): Promise<number> {
   const [window] = panelWindows();
-  const { response } = await (window ? dialog.showMessageBox(window, options) : dialog.showMessageBox(options));
-  return QUIT_BUTTONS[response] ?? null;
+  return (await (window ? dialog.showMessageBox(window, options) : dialog.showMessageBox(options))).response;
 }
 
 const aboutCluster = ({ keepAs, nodes }: { keepAs: string; nodes: number }, t: DesktopTranslate) => ({

@@ -24,6 +24,7 @@ import { Suspicion } from '../cluster/heartbeats/Suspicion.tsx';
 import { QuickActions } from '../cluster/parts/QuickActions.tsx';
 import { ProjectBar, ProjectGone } from '../compose/project/ProjectBar.tsx';
 import { CopyBanner } from '../compose/resilience/copy/CopyBanner.tsx';
+import { CloseTabsDialog, ReturnedPortsBanner } from '../compose/resilience/copy/LentPorts.tsx';
 import { OutsideDialog } from '../compose/resilience/OutsideDialog.tsx';
 import { WeakSpotBadge } from '../compose/resilience/WeakSpotBadge.tsx';
 import { Slots } from '../shared/parts/slots.ts';
@@ -65,6 +66,7 @@ function Frame() {
       <TopBar />
       <Tour />
       <main id="page" tabIndex={-1} className={styles['page']} aria-label={t(PAGES[page].name)}>
+        <ReturnedPortsBanner />
         <ConnectionBanner />
         <PlaybackBar />
         <RecorderBar />
@@ -82,6 +84,7 @@ function Frame() {
         </Boundary>
       </DeferredCluster>
       <StopDialog />
+      <CloseTabsDialog />
       <OpenProjectDialog />
       <OutsideDialog />
       <KeysDialog />

@@ -7,6 +7,7 @@ import { closeProject, stopCluster } from '../../shared/actions.ts';
 import { t, type MessageKey } from '../../shared/messages/i18n.ts';
 import { isDialogOver } from '../../shared/parts/dialog-keys.ts';
 import { ClusterStopWarning, OpenProject } from '../../compose/project/OpenProject.tsx';
+import { onceTabsAreClosed } from '../../compose/resilience/copy/LentPorts.tsx';
 import { useKeepName } from '../../shared/parts/use-keep-name.ts';
 import { fireAndForget } from '../../shared/event-handlers.ts';
 import { closeDialog, openKeysDialog, useNavigation, type ProjectOffer } from '../../shared/stores/navigation-store.ts';
@@ -67,7 +68,7 @@ const DEFAULT_BUTTON = { variant: 'filled', 'data-autofocus': true };
 function CloseProject({ project: { name, before, copy } }: { project: ProjectInfo }) {
   const choose = (action: Parameters<typeof closeProject>[0]): void => {
     closeDialog();
-    fireAndForget(closeProject(action));
+    onceTabsAreClosed(() => closeProject(action));
   };
   return (
     <>

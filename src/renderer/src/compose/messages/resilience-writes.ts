@@ -20,11 +20,27 @@ export const resilienceWrites = {
     'Ce projet ne peut pas être copié : seules ses pannes peuvent être testées, sur le projet lui-même.',
     'Este proyecto no se puede copiar, así que solo se pueden probar sus caídas, en el propio proyecto.',
   ],
-  'resilience.on-copy.abandoned': [
-    'Learning ended when the window was reloaded or closed. Since then, your requests have not reached the sandbox.',
-    'L’apprentissage a pris fin au rechargement ou à la fermeture de la fenêtre. Depuis, vos requêtes n’atteignent plus le bac à sable.',
-    'El aprendizaje terminó al recargar o cerrar la ventana. Desde entonces, sus peticiones no llegan al entorno aislado.',
+  'resilience.ports.title': [
+    'Close the application’s tabs first',
+    'Fermez d’abord les onglets de l’application',
+    'Cierre primero las pestañas de la aplicación',
   ],
+  'resilience.ports.text': [
+    '{addresses} will lead to the real project again. A click there then changes real data.',
+    '{addresses} mènera de nouveau au vrai projet. Un clic y modifiera alors de vraies données.',
+    '{addresses} volverá a llevar al proyecto real. Un clic allí cambiará entonces datos reales.',
+  ],
+  'resilience.ports.returned': [
+    '{addresses} leads to the real project again. Close its tabs: a click there changes real data.',
+    '{addresses} mène de nouveau au vrai projet. Fermez ses onglets : un clic y modifie de vraies données.',
+    '{addresses} vuelve a llevar al proyecto real. Cierre sus pestañas: un clic allí cambia datos reales.',
+  ],
+  'resilience.ports.in-doubt': [
+    'If Orrery has ended, {addresses} leads to the real project again. Do not use its tabs: a click there may change real data.',
+    'Si Orrery s’est arrêté, {addresses} mène de nouveau au vrai projet. N’utilisez pas ses onglets : un clic peut y modifier de vraies données.',
+    'Si Orrery ha terminado, {addresses} vuelve a llevar al proyecto real. No use sus pestañas: un clic allí puede cambiar datos reales.',
+  ],
+  'resilience.ports.closed': ['The tabs are closed', 'Les onglets sont fermés', 'Las pestañas están cerradas'],
   'resilience.on-copy.start': ['Start the sandbox', 'Démarrer le bac à sable', 'Iniciar el entorno aislado'],
   'resilience.on-copy.again': ['Learn new writes', 'Apprendre de nouvelles écritures', 'Aprender nuevas escrituras'],
   'resilience.on-copy.opening': [

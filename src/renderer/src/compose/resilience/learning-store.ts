@@ -3,13 +3,14 @@ import { useStore } from 'zustand';
 import { createStore } from 'zustand/vanilla';
 import type { InputOf } from '#contract/contract.ts';
 import type { LearnedRequest, LearningState } from '#contract/learning-schema.ts';
-import { callPanel, withErrorNotice } from '../../shared/actions.ts';
-import { getClient } from '../../shared/bridge.ts';
+import { callPanel } from '../../shared/actions.ts';
 import { fireAndForget } from '../../shared/event-handlers.ts';
 import { addFeed, keepReading } from '../../shared/stores/feeds.ts';
 
 const store = createStore<{ state: LearningState | null }>(() => ({ state: null }));
 export const useLearning = (): LearningState | null => useStore(store, ({ state }) => state);
+
+export const currentLearning = (): LearningState | null => store.getState().state;
 
 let following = false;
 
@@ -20,13 +21,12 @@ export function followLearning(): void {
   addFeed((client, signal) => keepReading(client, 'learning.follow', () => undefined, onState, signal));
 }
 
-/** The capture goes on while other pages are shown. It ends with `endLearning`, or when the window closes. */
+/** The capture goes on while other pages are shown, and after a reload. */
 export function startLearning(): void {
-  const capture = async (): Promise<void> => {
-    for await (const { addresses } of getClient().stream('learning.capture', undefined, new AbortController().signal))
-      if (addresses.length === 0) await endLearning();
+  const start = async (): Promise<void> => {
+    if ((await callPanel('learning.start', undefined))?.addresses.length === 0) await endLearning();
   };
-  fireAndForget(withErrorNotice(capture));
+  fireAndForget(start());
 }
 
 /** The options of a run that also apply to the trials of its requests. */

@@ -18,6 +18,7 @@ import { t } from '../messages/i18n.ts';
 import { clusterStore, useCluster } from '../../shared/stores/cluster-store.ts';
 import { addFeed, keepReading } from '../../shared/stores/feeds.ts';
 import { hasCopy, isSwitching, prepareCopy, seenWrites } from './copy/copy-store.ts';
+import { mayReturnPorts } from './copy/LentPorts.tsx';
 import { chosenLearned, type TrialOptions } from './learning-store.ts';
 import { requestsOf } from './resilience-view.ts';
 import { countedWritesOf, fixKeys, retestOf, writeRetestOf, type Checks } from './retest.ts';
@@ -216,6 +217,7 @@ export async function startResilience(checks: Checks, retested: readonly string[
     if (options === null) return;
     Object.assign(start, options);
   }
+  if (!(await mayReturnPorts())) return;
   store.setState({ retested: [], errors: {} });
   if (checks.sandbox && !(await (hasCopy() ? callPanel('learning.end', undefined) : prepareCopy()))) return;
   const started = await callPanel('resilience.start', start);

@@ -1,18 +1,16 @@
 /** States on every page that it shows a copy of the project, and offers to delete it. */
 import { Button } from '@mantine/core';
-import { useEffect } from 'react';
-import { fireAndForget } from '../../../shared/event-handlers.ts';
 import { useRunningTest } from '../../../shared/parts/RunningTest.tsx';
 import { useCluster } from '../../../shared/stores/cluster-store.ts';
 import { t } from '../../messages/i18n.ts';
-import { followLearning, useLearning } from '../learning-store.ts';
+import { useLearning } from '../learning-store.ts';
 import { deleteCopy, isSwitching, useCopy, useHasCopy } from './copy-store.ts';
+import { onceTabsAreClosed } from './LentPorts.tsx';
 
 export function CopyBanner() {
   const project = useCluster((snapshot) => snapshot.project?.name ?? '');
   const [isOpen, isBusy, test] = [useHasCopy(), useCopy(isSwitching), useRunningTest()];
   const phase = useLearning()?.phase ?? 'idle';
-  useEffect(() => (isOpen ? followLearning() : undefined), [isOpen]);
   if (!isOpen || isBusy) return null;
   return (
     <div className="banner between" data-tone="asked">
@@ -20,7 +18,7 @@ export function CopyBanner() {
       <Button
         disabled={test !== undefined}
         title={t('resilience.on-copy.delete-hint')}
-        onClick={() => fireAndForget(deleteCopy())}
+        onClick={() => onceTabsAreClosed(deleteCopy)}
       >
         {t('resilience.on-copy.delete')}
       </Button>

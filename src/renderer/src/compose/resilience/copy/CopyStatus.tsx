@@ -32,7 +32,7 @@ export function CopyOutcome() {
       </div>
     );
   return outcome.length === 0 || isOpen ? null : (
-    <p className="alert" data-tone="ok" role="status">
+    <p className="alert" data-tone={outcome.at(-1)?.values?.['how'] === 'changed' ? 'retry' : 'ok'} role="status">
       {outcome.map((one) => `${translate(one)}.`).join(' ')}
     </p>
   );

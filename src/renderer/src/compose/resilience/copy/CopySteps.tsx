@@ -11,6 +11,7 @@ import { useResilience } from '../resilience-store.ts';
 import { Capturing } from '../setup/LearnedRequests.tsx';
 import { translate } from '../resilience-view.ts';
 import { choose, prepareCopy, useCopy, useHasCopy } from './copy-store.ts';
+import { onceTabsAreClosed } from './LentPorts.tsx';
 import type { PlanSentences } from './use-copy-plan.ts';
 
 async function learnOnCopy(): Promise<void> {
@@ -42,11 +43,6 @@ export function CopyControls({ plan, learning, isNext }: Props) {
           {t('resilience.on-copy.lacking', { names: lacking.join(', ') })}
         </p>
       )}
-      {isOpen && learning.wasAbandoned && (
-        <p className="alert" data-tone="retry" role="alert">
-          {t('resilience.on-copy.abandoned')}
-        </p>
-      )}
       {learning.notes
         .filter(({ text }) => text === 'resilience.copy.blocked')
         .map(translate)
@@ -67,7 +63,7 @@ export function CopyControls({ plan, learning, isNext }: Props) {
         </div>
       ) : (
         <Capturing state={learning}>
-          <Button onClick={() => fireAndForget(callPanel('learning.end', undefined))}>
+          <Button onClick={() => onceTabsAreClosed(() => callPanel('learning.end', undefined))}>
             {translate({ text: 'resilience.learn.done' })}
           </Button>
         </Capturing>

@@ -3,8 +3,8 @@ import { Button, Checkbox, Loader } from '@mantine/core';
 import { useTransition, type ReactNode } from 'react';
 import type { LearnedRequest, LearningState } from '#contract/learning-schema.ts';
 import { joinMessages } from '#core/compose/resilience/texts/texts.ts';
-import { fireAndForget } from '../../../shared/event-handlers.ts';
 import { t } from '../../messages/i18n.ts';
+import { onceTabsAreClosed } from '../copy/LentPorts.tsx';
 import { endLearning, forgetLearned, skipLogin, startLearning, toggleLearned, useLearning } from '../learning-store.ts';
 import { withTrialOptions } from '../resilience-store.ts';
 import { translate } from '../resilience-view.ts';
@@ -58,7 +58,7 @@ export function LearningControls({ state, isNext }: ControlsProps) {
           {text(needsLogin ? 'log-in' : 'start')}
         </Button>
         {requests.length > 0 && (
-          <Button variant="subtle" onClick={() => fireAndForget(needsLogin ? skipLogin() : forgetLearned())}>
+          <Button variant="subtle" onClick={() => onceTabsAreClosed(needsLogin ? skipLogin : forgetLearned)}>
             {text(needsLogin ? 'skip' : 'forget')}
           </Button>
         )}
@@ -66,7 +66,7 @@ export function LearningControls({ state, isNext }: ControlsProps) {
     );
   return (
     <Capturing state={state}>
-      <Button variant="filled" onClick={() => fireAndForget(withTrialOptions(endLearning))}>
+      <Button variant="filled" onClick={() => onceTabsAreClosed(() => withTrialOptions(endLearning))}>
         {text('done')}
       </Button>
     </Capturing>
