@@ -2,11 +2,11 @@
 import { expect, test } from 'vitest';
 import { startProject } from '../small-project.testing.ts';
 
-/** Responds with its interfaces, and closes its port on `/close`. */
-const SERVER = `const server = http.createServer(({ url }, response) => {
+/** Responds with its interfaces and the address of its own name, and closes its port on `/close`. */
+const SERVER = `const server = http.createServer(async ({ url }, response) => {
   if (url === '/close') server.close();
   const describe = ([name, [{ address, mac }]]) => [name, address, process.env.SHOWS_MAC && mac].join(' ');
-  response.end(Object.entries(os.networkInterfaces()).map(describe).sort().join());
+  response.end(Object.entries(os.networkInterfaces()).map(describe).sort().join() + (await dns.promises.lookup(os.hostname())).address);
 }).listen(8000);
 setInterval(Date, 1e9)`;
 
