@@ -44,7 +44,7 @@ export class Notebook {
     await panel.close();
     await vi.waitUntil(async () => (await this.send('GET')) === '[]', PROGRAM_POLL);
     await this.send('POST', '?text=precious');
-    this.#before = await this.#containers();
+    this.#before = await this.containers();
   }
 
   /** Resolves with `down` if nothing responds. */
@@ -94,7 +94,7 @@ export class Notebook {
     const leftovers = async () => (await Promise.all(lists.map((list) => docker(...list, ...filter)))).join('');
     await expect.poll(leftovers, PROGRAM_POLL).toBe('');
     expect(this.smokeProcesses()).toEqual([]);
-    expect([await this.#containers(), await this.send('GET')]).toEqual([this.#before, '["precious"]']);
+    expect([await this.containers(), await this.send('GET')]).toEqual([this.#before, '["precious"]']);
   }
 
   /** Their command lines. */
@@ -103,7 +103,8 @@ export class Notebook {
     return commandLines.filter((line) => line.includes(path.join(this.folder, 'smoke.mjs')));
   }
 
-  #containers(): Promise<string> {
+  /** The state, start and networks of each of the original's containers. */
+  containers(): Promise<string> {
     const format =
       '{{.State.Status}} {{.State.StartedAt}} {{range .NetworkSettings.Networks}}{{.IPAddress}} {{.Aliases}}{{end}}';
     return docker('inspect', '--format', format, `${this.name}-web-1`, `${this.name}-store-1`);

@@ -51,6 +51,7 @@ test('with --learn, whose writes reach only the copy', SLOW, async () => {
   const run = project.run('--learn', ...REFUSED);
   await run.until(/press Enter/);
   expect([await project.send('GET'), await project.send('POST', '?text=mine')]).toEqual(['[]', '["mine"]']);
+  expect((await project.containers()).replaceAll(/ \S+Z ?/g, '')).toBe('paused\npaused');
   run.child.stdin.write('\n');
   await run.until(/^observing/m);
   expect(await project.send('GET'), 'the original is back during the run').toBe('["precious"]');
