@@ -104,5 +104,5 @@ test('test asks before it starts a project or sends requests to an external serv
   const agreed = start(['test', '--yes', file]);
   await agreed.ended;
   expect(agreed.asked).toEqual([]);
-  expect(agreed.out).toContain('FAIL');
+  expect(agreed.out).toContain('fake cannot run Compose projects');
 });

@@ -117,18 +117,21 @@ test('finds a failure detection even if thousands of events follow it', async ()
   expect(judged.at(-1)).toMatchObject({ expected: { figure: 'detection' }, found: { value: expect.any(Number) } });
 });
 
-test('a system that cannot be closed fails the scenario, and the earlier results are kept', async () => {
+test.each([
+  ['engine-failed', 'fail'],
+  ['engine-unavailable', 'inconclusive'],
+] as const)('a system whose stop ends with %s gives %s, and the earlier results are kept', async (code, expected) => {
   let phase = 'none';
   const client = panelWith([], {
     'cluster.picture': () => ({ ...EMPTY_SNAPSHOT, phase }),
     'projects.open': () => (phase = 'running'),
     'cluster.stop': () => {
-      throw new OrreryError('engine-unavailable', { reason: 'it was stopped' });
+      throw new OrreryError(code, { reason: 'it was stopped' });
     },
   });
   const scenario = readScenario('name: x\nopen: { project: nowhere }\nsteps: [{ note: done }]', 'test.yaml');
   const { verdict, judged, timeline } = await runScenario(scenario, { ...unheard, client });
-  expect(verdict).toBe('fail');
+  expect(verdict).toBe(expected);
   expect(timeline).toMatchObject([{ note: 'done' }]);
   expect(judged).toMatchObject([
     { expected: { kind: 'something' } },
