@@ -15,6 +15,7 @@ const SERVER = `require('net').createServer((socket) => socket.on('error', () =>
   process.stdin.resume().on('end', () => process.exit())`;
 /** How long each change may take. The gateway waits no longer for a port. */
 const CHANGE_MS = 5_000;
+const START_MS = 20_000;
 const RETRY_MS = 50;
 
 /** `held`: something accepts connections, but they do not reach the container. */
@@ -29,8 +30,8 @@ function stateOf(port: number): Promise<PortState> {
   }).finally(() => socket.destroy());
 }
 
-async function becomes(state: PortState, port: number): Promise<boolean> {
-  for (const deadline = AbortSignal.timeout(CHANGE_MS); !deadline.aborted; await pause(RETRY_MS))
+async function becomes(state: PortState, port: number, limitMs = CHANGE_MS): Promise<boolean> {
+  for (const deadline = AbortSignal.timeout(limitMs); !deadline.aborted; await pause(RETRY_MS))
     if ((await stateOf(port)) === state) return true;
   return false;
 }
@@ -48,7 +49,7 @@ async function tryOnContainer({ client, image, labels }: Helpers): Promise<boole
   const [network, member] = [docker.getNetwork(NETWORK), { Container: container.id }];
   try {
     const port = await hostPort();
-    if (!(await becomes('served', port))) return false;
+    if (!(await becomes('served', port, START_MS))) return false;
     await call(network.disconnect(member));
     if (!(await becomes('free', port))) return false;
     await call(network.connect(member));

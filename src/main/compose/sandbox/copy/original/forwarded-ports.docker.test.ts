@@ -3,6 +3,7 @@
  * @module-tag second-engine
  */
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { PROGRAM_POLL } from '#scripts/test/timeouts.ts';
 import { startForwardedEngine } from '../../../../shared/engine/docker/port-forwarder.testing.ts';
 import { startProject } from '../small-project.testing.ts';
 
@@ -26,6 +27,8 @@ test.each([
   const project = await startProject((port) => ({ 'compose.yaml': composeFile(port) }));
   await project.get('/a');
   expect(await project.lendPorts()).toContainEqual(expect.stringContaining(note));
+  // The forwarder opens a port only when it hears of its container.
+  await expect.poll(() => project.get(), PROGRAM_POLL).toBe('log a');
   expect(await project.get('/b')).toBe('log ab');
   expect(await project.deleteCopy()).toEqual([expect.stringContaining(outcome)]);
   expect(await project.get()).toBe('log a');
