@@ -2,7 +2,7 @@
 import path from 'node:path';
 import { callPanel } from '#main/shared/command-line/panel-client.ts';
 import { LONG_TEST_TIMEOUT_MS, TEST_TIMEOUT_MS } from '../../scripts/test/timeouts.ts';
-import { expect, test } from '../fixtures.ts';
+import { expect, navigate, test } from '../fixtures.ts';
 import { writeOrdersExample } from '../support/orders-example.ts';
 
 test('the window asks before the ports go back, or else says so @docker @postgres', async ({ own, openWindow }) => {
@@ -38,7 +38,7 @@ test('the window asks before the ports go back, or else says so @docker @postgre
     await callPanel(panel.home, 'learning.end', undefined);
     await expect(banner).toContainText(site);
     await page.getByRole('link', { name: 'Logs' }).click();
-    await page.reload();
+    await navigate(page, () => page.reload());
     await banner.getByRole('button', { name: 'The tabs are closed' }).click();
     await expect(banner).toBeHidden();
   });

@@ -2,7 +2,7 @@
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import type { Page } from '@playwright/test';
-import { expect, test } from '../fixtures.ts';
+import { expect, navigate, test } from '../fixtures.ts';
 import { writeOrdersExample } from '../support/orders-example.ts';
 
 const EXAMPLE = path.join(import.meta.dirname, '../../examples/tickets');
@@ -29,7 +29,7 @@ test('the double payment is two clicks from the start page @docker @postgres', a
   await page.getByRole('button', { name: 'Find a double payment' }).click();
   await expect(page.getByRole('button', { name: 'Run the test' })).toBeEnabled();
   await expect(page.getByRole('table', { name: 'Writes' })).toContainText('POST web:8000/pay');
-  await page.reload();
+  await navigate(page, () => page.reload());
   await page.getByRole('link', { name: 'Resilience' }).click();
   await expect(page.getByRole('table', { name: 'Writes' })).toContainText('POST web:8000/pay');
 

@@ -3,7 +3,7 @@ import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { freePort } from '#containers/shared/free-port.testing.ts';
 import { LONG_TEST_TIMEOUT_MS, TEST_TIMEOUT_MS } from '../../scripts/test/timeouts.ts';
-import { expect, test } from '../fixtures.ts';
+import { expect, navigate, test } from '../fixtures.ts';
 import { docker } from '../support/docker.ts';
 import { download } from '../support/download.ts';
 import { writeOrdersExample } from '../support/orders-example.ts';
@@ -39,7 +39,7 @@ test('a double payment is found on a copy, and fixed @docker @postgres @curl @jq
     await fetch(new URL('order', site), { method: 'POST' });
     await expect(rowOf('order')).toBeVisible();
     // The application's tab still leads to the copy.
-    await page.reload();
+    await navigate(page, () => page.reload());
     await expect(rowOf('order')).toBeVisible();
     await fetch(new URL('pay', site), { method: 'POST' });
     await expect(rowOf('pay')).toContainText('db: orders, db: wallet');
