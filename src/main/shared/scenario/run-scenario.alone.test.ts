@@ -147,10 +147,10 @@ expect:
   expect(said).toEqual([result.guarantees[0]?.reason]);
 });
 
-test('a system that cannot be opened is a failed expectation', async () => {
+test('a runtime that cannot open the system gives no verdict', async () => {
   const { result } = await run(`
 name: Nothing there
 open: { project: ./no-such-project }`);
-  expect(verdicts(result)).toEqual(['fail: the scenario can be run']);
+  expect(verdicts(result)).toEqual(['inconclusive: the scenario can be run']);
   expect(result.judged[0]?.reason).toEqual({ text: expect.stringMatching(/Compose/) });
 });
