@@ -105,4 +105,5 @@ test('test asks before it starts a project or sends requests to an external serv
   await agreed.ended;
   expect(agreed.asked).toEqual([]);
   expect(agreed.out).toContain('fake cannot run Compose projects');
+  expect(agreed.out).toContain('INCONCLUSIVE');
 });
