@@ -36,6 +36,7 @@ const filesFor = (platform) => [
       'build/icons/{32x32,512x512}.png',
       'containers/Dockerfile',
       'containers/base/**',
+      'containers/cluster/runner/runner.py',
       // All packages are bundled into out/, but for the one with native code.
       '!**/node_modules/**',
       'node_modules/better-sqlite3/{package.json,LICENSE,lib/**}',

@@ -23,6 +23,7 @@ import {
 } from '#protocol/tasks.ts';
 import type { MachineCheck } from '#core/shared/doctor/findings.ts';
 import type { UserRequest } from '#core/shared/state/journal.ts';
+import { functionMethods } from './function-schema.ts';
 import * as inputs from './inputs.ts';
 import { kubernetesChoice, type KubernetesState } from './kubernetes-schema.ts';
 import { call, nothing } from './methods.ts';
@@ -34,6 +35,8 @@ const detectorInput = detectorBody.extend({ monitor: z.enum(['master', 'headnode
 export type RecordRead = { key: string; version: number; value: string; contentType: string; replicas: string[] };
 
 export const clusterMethods = {
+  ...functionMethods,
+
   'tasks.calculate': call<UserRequest>()(z.strictObject({ expression: z.string().min(1).max(1_000) })),
   /** Returns a page of the tasks that match a filter, newest first. */
   'tasks.search': call<TaskView[]>()(inputs.taskSearch),

@@ -11,6 +11,8 @@ import { WebhookClient } from '../courses/webhooks/webhook-client.ts';
 import { webhookRoutes } from '../courses/webhooks/webhook-routes.ts';
 import { serveLines } from '../courses/lines/line-server.ts';
 import { controlRoutes } from './api/control-routes.ts';
+import { functionRoutes } from './api/function-routes.ts';
+import { TunnelRelay } from './service/tunnel-relay.ts';
 import { taskRoutes } from './api/routes.ts';
 import { MasterService } from './service/master-service.ts';
 import { weatherRoutes } from '../courses/weather/weather-routes.ts';
@@ -40,10 +42,12 @@ async function start(context: RoleContext): Promise<{ stop(): Promise<void> }> {
     ...saladRoutes(service, pullers),
     ...sharedRoutes(service),
     ...controlRoutes(service, context),
+    ...functionRoutes(service),
     service.monitor.hub.route,
     ...(service.records?.routes ?? []),
     ...weatherRoutes(service, context),
   ];
+  const relay = new TunnelRelay();
   const serve = (port: number, servedRoutes: Route[]) =>
     serveHttp({
       bind,
@@ -54,6 +58,7 @@ async function start(context: RoleContext): Promise<{ stop(): Promise<void> }> {
       routes: servedRoutes,
       onUnrouted: (request) => service.clients.unrouted(request),
       onPage: (call) => service.clients.page(call),
+      onTunnel: (target, socket) => relay.accept(target, socket),
     });
   const http = await serve(config.ORRERY_PORT_HTTP, routes);
   // Also serve the routes of the fruit-salad exercise on two separate ports, where students' programs expect them.
@@ -71,6 +76,7 @@ async function start(context: RoleContext): Promise<{ stop(): Promise<void> }> {
   return {
     async stop() {
       ready = false;
+      relay.close();
       await Promise.all([http.close(), salad?.close(), shared?.close(), lines?.close()]);
       await frames.close();
       await service.stop();

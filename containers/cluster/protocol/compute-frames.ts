@@ -6,7 +6,6 @@
 import { ERROR_LENGTH_MAX, RESULT_LENGTH_MAX, TASK_ID_LENGTH_MAX } from '../../shared/protocol/compute-limits.ts';
 import { RESULTS_MAX, type TaskAssignment, type TaskOutcome, type TaskResult } from './compute-messages.ts';
 import { OrreryError } from '../../shared/protocol/errors.ts';
-import type { TaskKind } from '../../shared/protocol/tasks.ts';
 
 const ASSIGNMENT_FIELDS = 6;
 const RESULT_FIELDS = 6;
@@ -39,7 +38,7 @@ export function decodeAssignments(list: unknown): TaskAssignment[] {
     const withinMs: unknown = isTraced ? last[0] : last;
     const traceparent: unknown = isTraced ? last[1] : undefined;
     if (typeof task !== 'string' || typeof kind !== 'string' || !isCount(epoch) || !isCount(n)) throw malformedFrame();
-    const assignment: TaskAssignment = { task, kind: kind as TaskKind, payload: values[at + 2], token: [epoch, n] };
+    const assignment: TaskAssignment = { task, kind, payload: values[at + 2], token: [epoch, n] };
     if (typeof withinMs === 'number') assignment.withinMs = withinMs;
     else if (withinMs !== null) throw malformedFrame();
     if (typeof traceparent === 'string') assignment.traceparent = traceparent;

@@ -22,7 +22,6 @@ import {
 } from '../../shared/protocol/compute-limits.ts';
 import { heartbeat } from '../../shared/protocol/heartbeat.ts';
 import { nodeAddress } from './node-address.ts';
-import type { TaskKind } from '../../shared/protocol/tasks.ts';
 
 /**
  * Fencing token of a lease: the master's boot epoch and a counter. If a task has two leases, only the newer one is
@@ -53,7 +52,7 @@ export type WorkerHeartbeat = z.infer<typeof workerHeartbeat>;
 /** Assigns one task to a worker. The master has already validated the payload. */
 export type TaskAssignment = {
   task: string;
-  kind: TaskKind;
+  kind: string;
   payload: unknown;
   token: LeaseToken;
   /** Time left until the deadline, in ms. */

@@ -93,6 +93,8 @@ const VARIABLES = {
   ORRERY_FAILURE_DOMAIN: optional(text(1)),
   /** Maximum number of concurrent tasks (worker). */
   ORRERY_CONCURRENCY: integer(1, 1, 1_000),
+  /** The user's function that a worker holds, as the JSON of a `FunctionLaunch`. */
+  ORRERY_FUNCTION: optional(text(1)),
   /** Delay after a datanode is DEAD before its shards are re-replicated (headnode). */
   ORRERY_REREPLICATION_DELAY_MS: integer(5_000, 0),
   ORRERY_SHARDS: integer(64, 1, 1_024),

@@ -1,7 +1,7 @@
 /** Invariants of synchronous requests. master-invariant.ts describes the hooks `started`, `step` and `effect`. */
 import { isPanic } from '../master/balancing/ejection.ts';
 import { isFinal, isRequest } from '../master/queue/task-row.ts';
-import { IDEMPOTENT_KINDS } from '../../shared/protocol/tasks.ts';
+import { isIdempotentKind } from '../../shared/protocol/tasks.ts';
 import { invariantOfProcess, masterInvariant, assignmentsIn } from './master-invariant.ts';
 
 /** Checks that no request gets two responses, and that none gets a result that was produced after its deadline. */
@@ -107,7 +107,7 @@ export const retriesAreBounded = masterInvariant('retries are bounded', () => {
         const attempts = (attemptsByTask.get(task) ?? 0) + 1;
         attemptsByTask.set(task, attempts);
         if (attempts > 2) return `task ${task} was attempted ${attempts} times`;
-        const isIdempotent = keyed.has(task) || IDEMPOTENT_KINDS.has(kind);
+        const isIdempotent = keyed.has(task) || isIdempotentKind(kind);
         if (attempts > 1 && !isIdempotent) return `${kind} task ${task} is not idempotent, but was attempted twice`;
       }
       return null;

@@ -8,7 +8,7 @@
  */
 import { ChurnMap } from '../algorithms/churn-map.ts';
 import type { TaskAssignment, TaskOutcome, TaskResult, LeaseToken } from '../protocol/compute-messages.ts';
-import { ERROR_LENGTH_MAX, HOLDING_MAX, RESULT_LENGTH_MAX } from '../../shared/protocol/compute-limits.ts';
+import { clippedError, HOLDING_MAX, RESULT_LENGTH_MAX } from '../../shared/protocol/compute-limits.ts';
 import { exhaustive, type StepOutput } from '../../shared/protocol/step.ts';
 
 /** `order` is the master's assignment. `result` is null while the task is running. */
@@ -158,7 +158,7 @@ function finish(state: WorkerState, lease: LeaseRef, rawOutcome: TaskOutcome, no
  * worker would resend them forever.
  */
 function withinBounds(outcome: TaskOutcome): TaskOutcome {
-  if (!outcome.ok) return { ...outcome, error: outcome.error.slice(0, ERROR_LENGTH_MAX) };
+  if (!outcome.ok) return { ...outcome, error: clippedError(outcome.error) };
   const { result } = outcome;
   if (typeof result !== 'string' || result.length <= RESULT_LENGTH_MAX) return outcome;
   return { ok: false, error: `the result is longer than ${RESULT_LENGTH_MAX} characters`, retry: false };

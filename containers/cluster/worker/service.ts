@@ -14,7 +14,8 @@ import type { FrameConnection, Frame } from '../kit/ports.ts';
 import type { RoleContext } from '../kit/role-main.ts';
 import { holding, keyOf, stepWorker, WorkerState, type WorkerEffect, type WorkerEvent } from './core.ts';
 import { burnInThread } from './cpu-thread.ts';
-import { KIND_NAMES, runKind } from './kinds/index.ts';
+import type { FunctionHost } from './function/function-host.ts';
+import { runKind } from './kinds/index.ts';
 import type { KindContext } from './kinds/kind.ts';
 import { warmUp } from './warm-up.ts';
 
@@ -55,12 +56,21 @@ class TaskContext implements KindContext {
   }
 }
 
+type WorkerOptions = {
+  /** The `host:port` at which the master accepts connections from workers. */
+  master: string;
+  /** The address at which other nodes can probe this worker's liveness. */
+  probe: string;
+  /** The URL of the file that CPU-burning threads run; see cpu-thread.ts. */
+  entry: string;
+  /** The kinds to announce, and the user's function that runs some of them. */
+  kinds: string[];
+  host: FunctionHost | null;
+};
+
 export class WorkerService {
   readonly #context: RoleContext;
-  /** The `host:port` at which the master accepts connections from workers. */
-  readonly #master: string;
-  /** The address at which other nodes can probe this worker's liveness. */
-  readonly #probe: string;
+  readonly #options: WorkerOptions;
   readonly #driver;
   readonly #shared: SharedContext;
   /** The abort controller of each asynchronous task that is running, by lease token. */
@@ -83,11 +93,9 @@ export class WorkerService {
   #isDraining = false;
   #onDrained = (): void => {};
 
-  /** `entry` is the URL of the file that CPU-burning threads run; see cpu-thread.ts. */
-  constructor(context: RoleContext, { master, probe, entry }: { master: string; probe: string; entry: string }) {
+  constructor(context: RoleContext, options: WorkerOptions) {
     this.#context = context;
-    this.#master = master;
-    this.#probe = probe;
+    this.#options = options;
     this.#shared = {
       random: context.random,
       nowMs: () => context.clock.nowMs(),
@@ -96,7 +104,7 @@ export class WorkerService {
         forecast: context.config.ORRERY_WEATHER_FORECAST_URL,
       },
       sleep: (durationMs, signal) => sleep(durationMs, signal, context),
-      burn: (durationMs, signal) => burnInThread(entry, durationMs, signal),
+      burn: (durationMs, signal) => burnInThread(options.entry, durationMs, signal),
     };
     this.incarnation = context.self.incarnation;
     this.#driver = new Driver<WorkerState, WorkerEvent, WorkerEffect, never>({
@@ -150,15 +158,16 @@ export class WorkerService {
 
   #dial(): FrameDialer {
     const { clock, config, self, logMessage } = this.#context;
+    const { master, probe, kinds } = this.#options;
     return new FrameDialer({
       ...this.#context,
-      address: this.#master,
+      address: master,
       peer: { role: 'master' },
       self: { ...self, incarnation: this.incarnation },
       info: () => ({
         capacity: config.ORRERY_CONCURRENCY,
-        kinds: KIND_NAMES,
-        probe: this.#probe,
+        kinds,
+        probe,
         standby: this.#standby,
         holding: holding(this.#driver.state),
       }),
@@ -166,7 +175,7 @@ export class WorkerService {
         this.#connection = connection;
         connection.onFrame((frame) => this.#receive(frame));
         this.#heartbeats.start(connection, welcome['heartbeatIntervalMs']);
-        logMessage('info', 'joined the master', { master: this.#master, incarnation: this.incarnation });
+        logMessage('info', 'joined the master', { master, incarnation: this.incarnation });
         this.#dispatch({ kind: 'connected' });
       },
       onClosed: (reason) => {
@@ -234,7 +243,10 @@ export class WorkerService {
   #run({ task, kind, payload, token, withinMs }: TaskAssignment): void {
     const { clock, fatal } = this.#context;
     const context = new TaskContext(this.#shared);
-    const outcome = runKind(kind, payload, context);
+    const { host } = this.#options;
+    const outcome = host?.kinds.includes(kind)
+      ? host.run(kind, String(payload), context.signal)
+      : runKind(kind, payload, context);
     if (!(outcome instanceof Promise)) {
       this.#dispatch({ kind: 'finished', task, token, outcome });
       return;

@@ -33,9 +33,11 @@ export const autoscalerBody = z.strictObject({
   standby: z.number().int().min(0).max(STANDBY_MAX).exactOptional(),
   /** Scale-down delay: workers are removed after being unneeded for this long. */
   shrinkAfterMs: z.number().int().min(SHRINK_AFTER_MS_MIN).max(SHRINK_AFTER_MS_MAX).exactOptional(),
+  /** The function whose workers are scaled; null for the workers that have none. */
+  function: z.string().min(1).max(50).nullable().exactOptional(),
 });
 export type AutoscalerChange = z.infer<typeof autoscalerBody>;
-export type AutoscalerSettings = Required<AutoscalerChange>;
+export type AutoscalerSettings = Required<Omit<AutoscalerChange, 'function'>> & { function?: string };
 
 const MAXIMUM_MIN = 3;
 /** Estimated memory use of one busy worker. All workers together may use a quarter of the machine's memory. */
@@ -113,7 +115,7 @@ export type ScalingMetrics = {
   /** Squared coefficient of variation of the service time. */
   serviceCv2: number | null;
   queued: number;
-  /** How long the oldest queued synchronous request has been waiting. */
+  /** How long the oldest queued task has been waiting. */
   waitMs: number;
   /** p95 client latency over the last 10 s; null if there were no responses. */
   p95Ms: number | null;

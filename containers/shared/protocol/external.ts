@@ -4,7 +4,7 @@
  * protocol nor the cluster secret. Orrery does not run them, so it can show them but not kill them.
  */
 import { z } from 'zod';
-import { RESULT_LENGTH_MAX } from './compute-limits.ts';
+import { EXTERNAL_RESULT_LENGTH_MAX } from './compute-limits.ts';
 import type { Random } from './step.ts';
 import type { Beat } from './stream.ts';
 import type { OperationPayload, TaskView } from './tasks.ts';
@@ -152,7 +152,7 @@ export const registerSlaveResponse = z.object({ message: z.string(), slave_id: z
 
 /** Body of POST /complete-task/<id>. */
 export const completeTaskBody = z.object({
-  result: z.union([z.string().max(RESULT_LENGTH_MAX), z.number(), z.null()]),
+  result: z.union([z.string().max(EXTERNAL_RESULT_LENGTH_MAX), z.number(), z.null()]),
 });
 /** Maximum body size of POST /complete-task. It fits the longest result even if every character is escaped. */
 export const COMPLETE_BYTES_MAX = 2 * 1024 * 1024;

@@ -15,6 +15,12 @@ export const PANEL_ERRORS = {
     what: 'No worker took the task within {seconds} s. It stays in the queue.',
     todo: 'Spawn a worker if none is ready. The Tasks page then shows the result.',
   },
+  'function-refused': { status: 400, what: '{reason}.', todo: 'Nothing has run. See docs/functions.md.' },
+  'function-failed': {
+    status: 422,
+    what: '{file} does not load.\n{reason}',
+    todo: 'Fix that, then try again.',
+  },
   'bad-fault': { status: 400, what: 'Invalid fault: {reason}.', todo: 'See docs/faults.md.' },
   'role-unresolved': { status: 409, what: '{reason}.', todo: 'orrery ps shows the roles of replicated stores.' },
   'store-unhealthy': { status: 409, what: '{reason}.', todo: 'Read the logs of its members.' },

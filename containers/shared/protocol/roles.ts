@@ -2,12 +2,13 @@
 export const ROLES = ['master', 'worker', 'headnode', 'datanode'] as const;
 export type Role = (typeof ROLES)[number];
 /**
- * The programs in the container image: the node roles, the weather mirror of an exported cluster, and for Compose
+ * The programs in the container image: the node roles, the runner of users' functions, the weather mirror of an exported cluster, and for Compose
  * projects the tap (packet capture), the store client (database access), and a sandbox's copier, relay, file client and
  * launcher of a host's application.
  */
 export const IMAGE_PROGRAMS = [
   ...ROLES,
+  'runner',
   'mirror',
   'tap',
   'store-client',
@@ -19,7 +20,7 @@ export const IMAGE_PROGRAMS = [
 
 /** A program's entry file, relative to the repository. */
 export const sourceOf = (program: string): string =>
-  `containers/${[...ROLES, 'mirror'].includes(program) ? 'cluster' : 'compose'}/${program}/main.ts`;
+  `containers/${[...ROLES, 'runner', 'mirror'].includes(program) ? 'cluster' : 'compose'}/${program}/main.ts`;
 
 /** Roles that can be scaled to any number of nodes. */
 export const SPAWNABLE_ROLES = ['worker', 'datanode'] as const;

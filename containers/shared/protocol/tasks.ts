@@ -5,11 +5,12 @@ import { weatherPayload } from './weather.ts';
 /** Task kinds. Each has a payload schema below and an implementation in containers/cluster/worker/kinds. */
 export const TASK_KINDS = ['calculator', 'echo', 'work', 'fruit', 'weather'] as const;
 export type TaskKind = (typeof TASK_KINDS)[number];
-/**
- * Task kinds that are safe to run twice, because they only compute or read. `fruit` simulates a side effect, so it is
- * excluded.
- */
-export const IDEMPOTENT_KINDS: ReadonlySet<TaskKind> = new Set(['calculator', 'echo', 'work', 'weather']);
+const BUILT_IN_KINDS: ReadonlySet<string> = new Set(TASK_KINDS);
+/** Any other kind belongs to a user's function (see functions.ts). */
+export const isBuiltInKind = (kind: string): kind is TaskKind => BUILT_IN_KINDS.has(kind);
+/** Whether a task is safe to run twice. `fruit` simulates a side effect; a user's function has to allow for it. */
+export const isIdempotentKind = (kind: string): boolean => kind !== 'fruit';
+const kindName = z.string().min(1).max(50);
 
 /** Maximum body size of POST /submit-task. */
 export const SUBMIT_BYTES_MAX = 64 * 1024;
@@ -96,7 +97,7 @@ const labels = { tenant: tenantName.exactOptional(), priority: priorityLabel.exa
 export const submitTaskBody = z.union([
   z.strictObject({ payload: expression, task_id: clientTaskId, ...labels }),
   z.strictObject({ task_id: clientTaskId, payload: operation, ...labels }),
-  z.strictObject({ kind: z.enum(TASK_KINDS), payload: z.unknown(), task_id: clientTaskId, ...labels }),
+  z.strictObject({ kind: kindName, payload: z.unknown(), task_id: clientTaskId, ...labels }),
 ]);
 
 /**
@@ -129,7 +130,7 @@ export const moreTasksBody = z.strictObject({ priority: labels.priority, tasks: 
 /** Task filter for GET /tasks and redrives. `search` is matched against id, payload, result and error. */
 export const taskFilter = z.strictObject({
   search: z.string().min(1).max(200).optional(),
-  kind: z.enum(TASK_KINDS).optional(),
+  kind: kindName.optional(),
   worker: z.string().min(1).max(100).optional(),
   batch: taskId.optional(),
   tenant: tenantName.optional(),
@@ -252,8 +253,9 @@ export type TaskView = {
   assigned_to: string | null;
   created_at: string;
   updated_at: string;
-  result: string | number | null;
-  kind: TaskKind;
+  /** A string or a number for the built-in kinds, and any JSON value for a function. */
+  result: unknown;
+  kind: string;
   error: string | null;
   attempts: number;
   /** Time from acceptance to the final outcome; null while the task is unfinished. */
@@ -266,7 +268,7 @@ export type TaskView = {
 /** The response of `GET /tasks/<id>` for a task that was submitted as an operation with operands. */
 export type OperationTaskView = {
   task_id: string;
-  result: string | number | null;
+  result: unknown;
   status: 'pending' | 'assigned' | 'completed' | 'failed';
   assigned_to: string | null;
   error: string | null;

@@ -29,7 +29,7 @@ export function dispatchToWebhooks(out: MasterOutbox, webhooks: readonly Webhook
     return hasBuiltInByKind.get(row.kind) === false;
   };
   for (let webhook = longestIdle(out, webhooks); webhook !== null; webhook = longestIdle(out, webhooks)) {
-    const row = nextReady(queue, settings, fits);
+    const row = nextReady(queue, settings, queue, fits);
     if (row === null) return;
     assignTask(out, row, webhook, calls);
   }

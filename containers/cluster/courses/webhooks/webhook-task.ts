@@ -1,4 +1,5 @@
 /** Converts tasks for webhook workers, and interprets their results and health checks. */
+import { clippedError } from '../../../shared/protocol/compute-limits.ts';
 import { expressionOf } from '../../algorithms/operation.ts';
 import { evaluateProgram, parseExpression } from '../../algorithms/expression.ts';
 import { normaliseExpression } from '../../algorithms/expression-signs.ts';
@@ -48,7 +49,7 @@ export function webhookTask(row: TaskRow, payload: WebhookPayload): WebhookTask 
  */
 export function webhookOutcome({ form }: TaskRow, result: string | number | null): TaskOutcome {
   if (typeof result !== 'string') return { ok: true, result };
-  if (ERROR_TEXT.test(result)) return { ok: false, error: result.slice(0, 500), retry: false };
+  if (ERROR_TEXT.test(result)) return { ok: false, error: clippedError(result), retry: false };
   if (form !== 'operation') return { ok: true, result };
   const value = Number(result);
   if (result.trim() !== '' && Number.isFinite(value)) return { ok: true, result: value };

@@ -50,6 +50,8 @@ export type HttpServerOptions = {
   onUnrouted?: (request: Unrouted) => string | null;
   /** Called for each cross-origin request from a web page, whether it is allowed or rejected. */
   onPage?: (call: CrossOriginRequest) => void;
+  /** Takes over the connection of a `CONNECT` request that has the cluster's secret. */
+  onTunnel?: (target: string, socket: Duplex) => void;
   /** Timeout for receiving the request headers, in ms; 10 s by default. */
   headersTimeoutMs?: number;
 };
@@ -89,6 +91,11 @@ export async function serveHttp(options: HttpServerOptions): Promise<{ port: num
   server.on('request', (message, response) =>
     pipeline.begin(message.socket, response, () => handleRequest(context, message, response)),
   );
+  server.on('connect', (message, socket) => {
+    socket.on('error', () => undefined);
+    if (options.onTunnel !== undefined && hasSecret(message, secret)) options.onTunnel(message.url ?? '', socket);
+    else socket.destroy();
+  });
   const replayed = new WeakSet<Duplex>();
   server.on('clientError', (error: ClientError, socket) => {
     // Once a request with a non-ASCII URL has been replayed with percent-encoding, ignore further errors on its socket.
@@ -128,7 +135,7 @@ function handleRequest(context: Context, message: IncomingMessage, response: Ser
     if (message.method === 'OPTIONS') return sendResponse(optionsOf(context, message, path, allowedOrigin));
     const { route, params } = routeOf(context, message, path);
     // Control routes require the cluster's secret.
-    if (route.control === true) authorize(message, context.secret);
+    if (route.control === true && !hasSecret(message, context.secret)) throw new OrreryError('unauthorized');
     // A route may restrict requests from browsers, but pages of an allowed origin are exempt.
     const browserPolicy = allowedOrigin === null ? route.browsers : undefined;
     if (browserPolicy !== undefined && isForbiddenBrowserRequest(message.headers, browserPolicy)) {
@@ -212,10 +219,8 @@ function splitUrl(url: string): { authority?: string; path: string; search: stri
   return { path, search, ...(authority !== undefined && { authority }) };
 }
 
-function authorize(message: IncomingMessage, secret: string): void {
-  const { authorization = '' } = message.headers;
-  if (!secretsEqual(authorization, `Bearer ${secret}`)) throw new OrreryError('unauthorized');
-}
+const hasSecret = ({ headers: { authorization = '' } }: IncomingMessage, secret: string): boolean =>
+  secretsEqual(authorization, `Bearer ${secret}`);
 
 function write(context: Context, message: IncomingMessage, response: ServerResponse, result: HttpResponse): void {
   if (response.destroyed || response.headersSent) return;

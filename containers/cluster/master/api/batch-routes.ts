@@ -9,7 +9,7 @@ import { BATCH_BYTES_MAX, batchBody, moreTasksBody, type BatchResponse } from '.
 import { batchViewOf, stateOf, type BatchRow } from '../queue/batch-row.ts';
 import type { MasterService } from '../service/master-service.ts';
 import { labelsOf, noteNoEffect } from './labels.ts';
-import { readBatch, readSubmitHeaders, readMoreTasks } from './submission.ts';
+import { admitCalls, readBatch, readSubmitHeaders, readMoreTasks } from './submission.ts';
 
 const LIMIT_DEFAULT = 100;
 const LIMIT_MAX = 1_000;
@@ -35,8 +35,9 @@ export function batchRoutes(service: MasterService, context: RoleContext): Route
       },
       async handle(request) {
         const caller = readSubmitHeaders(request.headers);
-        const body = parseJson(await request.readBody(BATCH_BYTES_MAX));
-        const submission = readBatch(body, randomUUID, context.random, caller);
+        const bytes = await request.readBody(BATCH_BYTES_MAX);
+        const submission = readBatch(parseJson(bytes), randomUUID, context.random, caller);
+        admitCalls(submission.tasks, bytes, service.state.settings.functions);
         const response = await service.request('batch', { kind: 'submit-batch', ...submission });
         return noteNoEffect({ status: 201, json: viewOf(response) }, labelsOf([...submission.tasks, submission.batch]));
       },
@@ -49,7 +50,9 @@ export function batchRoutes(service: MasterService, context: RoleContext): Route
       responses: { 201: 'All are durable: {"batch","ids"}', 409: 'The batch is sealed, or an id is taken' },
       async handle(request) {
         const caller = readSubmitHeaders(request.headers);
-        const more = readMoreTasks(parseJson(await request.readBody(BATCH_BYTES_MAX)), context.random, caller);
+        const bytes = await request.readBody(BATCH_BYTES_MAX);
+        const more = readMoreTasks(parseJson(bytes), context.random, caller);
+        admitCalls(more.tasks, bytes, service.state.settings.functions);
         const response = await service.request('batch', {
           kind: 'add-to-batch',
           id: request.params['id'] ?? '',

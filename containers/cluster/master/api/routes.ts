@@ -14,7 +14,7 @@ import { batchRoutes } from './batch-routes.ts';
 import type { SuccessResponse } from '../service/open-requests.ts';
 import type { MasterService } from '../service/master-service.ts';
 import { labelsOf, noteNoEffect, tenantRoutes } from './labels.ts';
-import { readSubmitHeaders, readDeadline, readSubmission, readSubmitQuery } from './submission.ts';
+import { admitCalls, readSubmitHeaders, readDeadline, readSubmission, readSubmitQuery } from './submission.ts';
 import { taskListRoutes } from './task-list-routes.ts';
 import { isFinal, detailViewOf } from '../queue/task-row.ts';
 import { isTraceRequested } from '../decisions/task-trace.ts';
@@ -27,7 +27,7 @@ export function taskRoutes(service: MasterService, context: RoleContext): Route[
       method: 'POST',
       path: '/submit-task',
       summary:
-        'Submit a task: an expression, an operation with its own id, or any kind. Headers: Idempotency-Key, Orrery-Deadline-Ms',
+        'Submit a task: an expression, an operation with its own id, any kind, or a call of a loaded function. Headers: Idempotency-Key, Orrery-Deadline-Ms',
       body: submitTaskBody,
       query: submitQuery,
       responses: {
@@ -62,8 +62,9 @@ function submit(service: MasterService, context: RoleContext, request: HttpReque
     const { waitMs, queue } = readSubmitQuery(request.search);
     const caller = readSubmitHeaders(request.headers);
     const deadlineMs = readDeadline(request.headers, waitMs);
-    const submitBody = (body: unknown): void => {
-      const spec = readSubmission(body, randomUUID, context.random, caller);
+    const submitBody = (bytes: Uint8Array): void => {
+      const spec = readSubmission(parseJson(bytes), randomUUID, context.random, caller);
+      admitCalls([spec], bytes, service.state.settings.functions);
       const arrivedMs = context.clock.nowMs();
       const onResponse = (response: SuccessResponse): void => {
         // The response kind is `task` if the client waits, and `accepted` otherwise. If the wait timed out, the task is
@@ -87,10 +88,7 @@ function submit(service: MasterService, context: RoleContext, request: HttpReque
         deadlineMs,
       });
     };
-    request
-      .readBody(SUBMIT_BYTES_MAX)
-      .then((bytes) => submitBody(parseJson(bytes)))
-      .catch(reject);
+    request.readBody(SUBMIT_BYTES_MAX).then(submitBody).catch(reject);
   } catch (error) {
     reject(error);
   }

@@ -1,14 +1,16 @@
 /** Parses task submissions: the body into tasks, the query into options. Every validation error has a code. */
 import { createHash } from 'node:crypto';
 import type { IncomingHttpHeaders } from 'node:http';
+import { exactJson, parseExactJson } from '../../algorithms/exact-json.ts';
 import { checkOperation } from '../../algorithms/operation.ts';
 import { parseExpression } from '../../algorithms/expression.ts';
 import { readTraceparent } from '../../../shared/algorithms/trace-context.ts';
 import { createRandom } from '../../../shared/algorithms/seeded-random.ts';
-import { checked } from '../../kit/http/http-request.ts';
+import { checked, parseJson } from '../../kit/http/http-request.ts';
 import { DEADLINE_HEADER, DEADLINE_MS_MAX } from '../../../shared/protocol/balancing.ts';
 import { OrreryError } from '../../../shared/protocol/errors.ts';
 import { drawSeconds, ORDER_DEFAULTS } from '../../../shared/protocol/external.ts';
+import { VALUE_LENGTH_MAX } from '../../../shared/protocol/functions.ts';
 import { describeIssues } from '../../../shared/protocol/schema-issues.ts';
 import type { Random } from '../../../shared/protocol/step.ts';
 import {
@@ -16,9 +18,11 @@ import {
   batchBody,
   IDEMPOTENCY_HEADER,
   IDEMPOTENCY_KEY_LENGTH_MAX,
+  isBuiltInKind,
   moreTasksBody,
   priorityLabel,
   submitTaskBody,
+  TASK_KINDS,
   TASK_PAYLOADS,
   TENANT_HEADER,
   tenantName,
@@ -84,6 +88,26 @@ export function readMoreTasks(body: unknown, random: Random, caller: SubmitHeade
     tasks: readTasks(tasks, random, checked(head, moreTasksHead), caller),
     idempotency: caller.key === null ? null : { key: caller.key, hash: hashOf(body) },
   };
+}
+
+/**
+ * Checks that each task is of a built-in kind or calls one of the loaded `functions`. The payload of a call becomes JSON
+ * text, from the request's `bytes` so that no number loses digits. Throws `bad-request`, `too-large`.
+ */
+export function admitCalls(specs: readonly TaskSpec[], bytes: Uint8Array, functions: readonly string[]): void {
+  if (specs.every(({ kind }) => isBuiltInKind(kind))) return;
+  const body = parseJson(bytes, parseExactJson) as { payload: unknown; tasks?: { payload: unknown }[] };
+  for (const [at, spec] of specs.entries()) {
+    if (isBuiltInKind(spec.kind)) continue;
+    const position = body.tasks === undefined ? '' : `task ${at + 1}: `;
+    if (!functions.includes(spec.kind)) {
+      const reason = `${position}kind must be one of ${[...TASK_KINDS, ...functions].join(', ')}`;
+      throw new OrreryError('bad-request', { reason });
+    }
+    const text = exactJson((body.tasks?.[at] ?? body).payload ?? null);
+    if (text.length > VALUE_LENGTH_MAX) throw new OrreryError('too-large', { limit: VALUE_LENGTH_MAX });
+    spec.payload = text;
+  }
 }
 
 /** Parses the tenant, idempotency key and trace headers. Throws `bad-request` for an invalid tenant or key. */
@@ -168,7 +192,7 @@ function readTask(body: unknown, makeId: () => string, random: Random): TaskSpec
   // A fruit task gets a random execution time. Seed it with the client's task id, so that a resubmitted task has the
   // same payload.
   const payloadRandom = kind === 'fruit' && task_id !== undefined ? createRandom(task_id).next : random;
-  const payload = readPayload(kind, data.payload, payloadRandom);
+  const payload = isBuiltInKind(kind) ? readPayload(kind, data.payload, payloadRandom) : data.payload;
   const spec: TaskSpec = { id: task_id ?? makeId(), keyed: task_id !== undefined, kind, form, payload };
   if (data.tenant !== undefined) spec.tenant = data.tenant;
   if (data.priority !== undefined) spec.priority = data.priority;

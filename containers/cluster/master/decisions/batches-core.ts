@@ -112,7 +112,7 @@ function acceptTasks(
 /** Assigns a task to the batch. If the client chose no id, the task gets the id `<batch id>.<position>`. */
 function inBatch(task: TaskSpec, { id, tenant, total }: BatchRow, at: number): TaskSpec {
   const spec: TaskSpec = { ...task, batch: id };
-  if (!task.keyed) spec.id = `${id}.${total + at + 1}`;
+  if (task.id === '') spec.id = `${id}.${total + at + 1}`;
   if (tenant !== undefined) spec.tenant = tenant;
   return spec;
 }

@@ -11,6 +11,7 @@ import type { BalancerChange, DispatchExplanation } from '../../../shared/protoc
 import type { AutoscalerChange } from '../../../shared/protocol/autoscaler.ts';
 import type { DetectorChange, LineChange, MonitorEngineEvent } from '../../../shared/protocol/control.ts';
 import type { ErrorCode, ErrorDetails } from '../../../shared/protocol/errors.ts';
+import type { ChunksChange, FunctionsChange } from '../../../shared/protocol/function-control.ts';
 import type { ExternalStep, OrderChange } from '../../../shared/protocol/external.ts';
 import type { PersistEffect, SelfEffect } from '../../../shared/protocol/step.ts';
 import type { Beat, LatencySeries, MonitorEvent } from '../../../shared/protocol/stream.ts';
@@ -87,6 +88,8 @@ export type MasterEvent =
   | { kind: 'set-balancer'; request: number; change: BalancerChange }
   | { kind: 'set-lines'; request: number; change: LineChange }
   | { kind: 'set-autoscaler'; request: number; change: AutoscalerChange }
+  | { kind: 'set-functions'; request: number; change: FunctionsChange }
+  | { kind: 'change-chunks'; request: number; run: string; change: ChunksChange }
   /** A client waits for the outcome of a known task. */
   | { kind: 'await'; request: number; task: string }
   /** The timer of a waiting request has fired: its deadline if it has one, otherwise its `wait` time. */

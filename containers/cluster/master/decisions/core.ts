@@ -13,6 +13,8 @@ import { BalancingState, serviceRate } from '../balancing/balancing-state.ts';
 import { Counters } from './counters.ts';
 import type { MasterEventOf, MasterEffect, MasterEvent, MasterState } from './core-types.ts';
 import { dispatchReady, trackFreeCapacity } from './dispatch-core.ts';
+import { onChangeChunks, onSetFunctions } from './functions-core.ts';
+import { countReady } from '../queue/queue-state.ts';
 import { evictExpired, evictHalfOfDone, logUnlogged } from '../queue/retention.ts';
 import type { MasterLogEntry } from '../queue/log-entry.ts';
 import {
@@ -146,7 +148,7 @@ function tick(out: MasterOutbox, { isPanelConnected = true, log }: MasterEventOf
   balancing.explanations.adaptSampleRate();
   balancing.ratePerMs = serviceRate(state.membership.members);
   // With no synchronous request waiting, any overload has ended.
-  if (queue.readyCount.sync === 0) balancing.delay.noteEmpty();
+  if (countReady(queue, 'sync') === 0) balancing.delay.noteEmpty();
   if (state.booted && (log?.needsSnapshot === true || state.entriesSinceSnapshot >= settings.snapshotEvery)) {
     state.entriesSinceSnapshot = 0;
     out.finally({ kind: 'snapshot' });
@@ -168,6 +170,8 @@ const HANDLERS: EventHandlers<MasterOutbox, MasterEvent> = {
   'set-lines': onSetLines,
   'set-autoscaler': onSetAutoscaler,
   'set-orders': onSetOrders,
+  'set-functions': onSetFunctions,
+  'change-chunks': onChangeChunks,
   await: onAwait,
   'wait-ended': onWaitEnded,
   'client-gone': onClientGone,

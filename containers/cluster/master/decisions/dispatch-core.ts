@@ -13,6 +13,7 @@ import type { MasterOutbox } from './outbox.ts';
 import { shedOnDequeue } from './overload-core.ts';
 import { recordDispatch } from '../scaling/state.ts';
 import { headOf, isDurableTurn, nextReady } from '../queue/next-ready.ts';
+import { lanesOfPool, type Lanes } from '../queue/queue-state.ts';
 import { inFlightOf, lease, enqueueAtWorker, requeueFromWorker } from '../queue/task-queue.ts';
 import { isRequest, type TaskRow } from '../queue/task-row.ts';
 import { attemptContext, isTraceRequested } from './task-trace.ts';
@@ -42,15 +43,27 @@ function membersWithCapacity({ balancing: { allBusy }, membership: { members } }
 
 /** Dispatches tasks from the per-worker queues and then from the shared queue, until the next task cannot be placed. */
 export function dispatchReady(out: MasterOutbox): void {
-  const { queue, settings, external, balancing } = out.state;
+  const { queue, settings, external } = out.state;
   const { policy } = settings.balancer;
   // External workers (students' programs) get their tasks before built-in workers do.
   for (const workers of external) workers.serve?.(out);
   if (queue.workerQueues.size > 0) requeueStranded(out);
-  if (policy !== 'pull') placeRequests(out);
+  if (policy !== 'pull') forEachPool(out, placeRequests);
   if (queue.workerQueues.size > 0) drainWorkerQueues(out);
+  forEachPool(out, drainLanes);
+}
+
+/** The built-in kinds come first. They only compete with a function for the workers that take both. */
+function forEachPool(out: MasterOutbox, serve: (out: MasterOutbox, lanes: Lanes) => void): void {
+  const { queue } = out.state;
+  serve(out, queue);
+  for (const lanes of queue.functionLanes.values()) serve(out, lanes);
+}
+
+function drainLanes(out: MasterOutbox, lanes: Lanes): void {
+  const { queue, settings, external, balancing } = out.state;
   let selection: SelectionContext | null = null;
-  for (let row = nextReady(queue, settings); row !== null; row = nextReady(queue, settings)) {
+  for (let row = nextReady(queue, settings, lanes); row !== null; row = nextReady(queue, settings, lanes)) {
     const next = row;
     // An external worker will soon poll for this task, so leave it at the head of the queue.
     if (external.some((workers) => workers.claims?.(out, next))) return;
@@ -90,11 +103,11 @@ function requeueStranded(out: MasterOutbox): void {
 }
 
 /** Moves synchronous requests from the shared queue to the queues of the workers that the policy selects. */
-function placeRequests(out: MasterOutbox): void {
+function placeRequests(out: MasterOutbox, lanes: Lanes): void {
   const { queue, settings, membership, balancing } = out.state;
   const { explanations } = balancing;
   let selection: SelectionContext | null = null;
-  for (let row = headOf(queue, 'sync'); row !== null; row = headOf(queue, 'sync')) {
+  for (let row = headOf(queue, 'sync', lanes); row !== null; row = headOf(queue, 'sync', lanes)) {
     selection ??= selectionContextOf(out, settings.balancer.policy);
     const worker = chooseFor(row, membership.members, selection);
     if (worker === null) return;
@@ -113,7 +126,7 @@ function drainWorkerQueues(out: MasterOutbox): void {
     const member = membership.members.get(node);
     if (member === undefined || !acceptsTasks(member)) continue;
     while (inFlightOf(queue, node) < member.capacity) {
-      const durable = isDurableTurn(queue, settings) ? headOf(queue, 'durable') : null;
+      const durable = isDurableTurn(queue, settings) ? headOf(queue, 'durable', lanesOfPool(queue, member.pool)) : null;
       const task = queue.workerQueues.peek(node);
       const row = durable !== null && member.kinds.has(durable.kind) ? durable : queue.rows.get(task ?? '');
       if (row === undefined) break;

@@ -19,7 +19,7 @@ import {
   setHealth,
   suspect,
 } from '../../membership/membership.ts';
-import { beat, createWorker, type WorkerMember } from '../workers/worker-member.ts';
+import { beat, createWorker, poolOfWorker, type WorkerMember } from '../workers/worker-member.ts';
 import type { MasterOutbox } from './outbox.ts';
 import { reportLostLeases } from './retry-tracking.ts';
 import { adopt } from '../scaling/state.ts';
@@ -61,7 +61,8 @@ function join(out: MasterOutbox, event: MasterEventOf<'hello'>, previous: Worker
   // With the autoscaler on, a new worker starts as a standby. A worker that was already active stays active, for
   // example after the master has restarted. `info.standby` is what the worker reports: true for standby, false for
   // active, and null if it has not been assigned either yet.
-  const standby = state.settings.autoscaler.enabled && info.standby !== false;
+  const { autoscaler } = state.settings;
+  const standby = autoscaler.enabled && autoscaler.function === poolOfWorker(info) && info.standby !== false;
   if (previous !== undefined && previous.link !== null)
     out.do({ kind: 'hang-up', link: previous.link, reason: 'a newer incarnation came' });
   if (previous !== undefined && !isGone(previous))
@@ -76,7 +77,7 @@ function join(out: MasterOutbox, event: MasterEventOf<'hello'>, previous: Worker
   if (standby) out.send(member, { t: 'stand-by' });
   else if (info.standby !== null) out.send(member, { t: 'promote' });
   // This worker was already active, so raise the autoscaler's desired count to include it.
-  if (info.standby === false) adopt(state.scaling, state.settings.autoscaler, state.membership.members);
+  if (info.standby === false) adopt(state.scaling, autoscaler, state.membership.members);
 }
 
 /**

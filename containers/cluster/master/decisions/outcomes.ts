@@ -3,7 +3,8 @@ import type { TaskResult } from '../../protocol/compute-messages.ts';
 import type { MasterResponse, Finished, MasterEffect } from './core-types.ts';
 import { CLIENT } from './counters.ts';
 import type { MasterOutbox } from './outbox.ts';
-import { isDemo, type TaskRow } from '../queue/task-row.ts';
+import type { TaskRow } from '../queue/task-row.ts';
+import { isMeasured } from '../scaling/state.ts';
 
 export type WorkerTimings = Pick<TaskResult, 'serviceMs' | 'startedAtMs'>;
 
@@ -14,12 +15,12 @@ export function recordFinished(
   leasedAtMs: number | null,
   measured?: WorkerTimings,
 ): Finished {
-  const { counters } = out.state;
+  const { counters, scaling, settings } = out.state;
   const isDone = row.state === 'DONE';
   if (isDone) counters.done++;
   else counters.failed++;
   counters.count(CLIENT, isDone ? 'ok' : 'failed');
-  if (row.lane === 'sync' && !isDemo(row)) out.state.scaling.window.responded(out.nowMs, out.nowMs - row.createdAtMs);
+  if (isMeasured(row, settings.autoscaler)) scaling.window.responded(out.nowMs, out.nowMs - row.createdAtMs);
   const successOutcome = row.attempts > 1 ? 'retried' : 'ok';
   return {
     row,

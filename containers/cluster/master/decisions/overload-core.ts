@@ -9,6 +9,7 @@ import type { ErrorCode, ErrorDetails } from '../../../shared/protocol/errors.ts
 import type { MasterOutbox } from './outbox.ts';
 import { noteTimeout } from './retry-tracking.ts';
 import { respondToAll, recordFinished, stopWaiting, deadlineExceeded } from './outcomes.ts';
+import { lanesOf } from '../queue/queue-state.ts';
 import { abandon } from '../queue/task-queue.ts';
 import { isRequest, type TaskRow } from '../queue/task-row.ts';
 
@@ -21,9 +22,14 @@ export function rejectExpired(out: MasterOutbox, request: number, deadlineMs: nu
 }
 
 /** Rejects a request if its estimated wait exceeds its deadline or the queue is full. Returns true if rejected. */
-export function shedOnArrival(out: MasterOutbox, request: number, deadlineMs: number | undefined): boolean {
+export function shedOnArrival(
+  out: MasterOutbox,
+  request: number,
+  kind: string,
+  deadlineMs: number | undefined,
+): boolean {
   const { queue, settings, balancing, counters } = out.state;
-  const waiting = queue.readyCount.sync;
+  const waiting = lanesOf(queue, kind).readyCount.sync;
   const waitMs = deadlineMs === undefined ? null : waitOf(waiting, balancing);
   const missesDeadline = waitMs !== null && deadlineMs !== undefined && waitMs > deadlineMs;
   if (!missesDeadline && waiting < settings.syncDepthMax) return false;
@@ -56,7 +62,10 @@ export function shedOnDequeue(out: MasterOutbox, row: TaskRow): boolean {
   if (!hasWaitedTooLong || isRetry || !settingAllowsShedding) return false;
   counters.shed++;
   const reason = `it has waited ${Math.round(waitedMs)} ms for its turn`;
-  drop(out, row, 'overloaded', { reason, retryAfterS: retryAfterS(queue.readyCount.sync, balancing) });
+  drop(out, row, 'overloaded', {
+    reason,
+    retryAfterS: retryAfterS(lanesOf(queue, row.kind).readyCount.sync, balancing),
+  });
   return true;
 }
 

@@ -7,7 +7,7 @@
  * task. `row.worker` is the worker of the last attempt, and `row.keyed` means that the client chose the task's id or
  * sent an idempotency key.
  */
-import { IDEMPOTENT_KINDS } from '../../../shared/protocol/tasks.ts';
+import { isIdempotentKind } from '../../../shared/protocol/tasks.ts';
 import { chooseWorker, type SelectionContext } from '../balancing/choose.ts';
 import { isPanic, recordWorkerError } from '../balancing/ejection.ts';
 import { recordResponse } from '../workers/worker-record.ts';
@@ -27,7 +27,7 @@ export function retryAtMs(out: MasterOutbox, row: TaskRow, outcome: 'failed' | '
     const ceilingMs = Math.min(settings.backoffCapMs, settings.backoffBaseMs * 2 ** (row.attempts - 1));
     return outcome === 'lost' ? nowMs : nowMs + random() * ceilingMs;
   }
-  if (row.attempts > 1 || !(row.keyed || IDEMPOTENT_KINDS.has(row.kind))) return null;
+  if (row.attempts > 1 || !(row.keyed || isIdempotentKind(row.kind))) return null;
   // If the worker reported a failure, retry only if another worker exists, because the same one would fail again. If
   // the worker was lost, retry regardless, because it may return or be replaced.
   if (outcome === 'failed' && otherWorker(out, row) === null) return null;

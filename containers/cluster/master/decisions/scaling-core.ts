@@ -13,6 +13,7 @@
  */
 import {
   standbyTarget,
+  type AutoscalerChange,
   type AutoscalerSnapshot,
   type AutoscalerSettings,
   type ScalingMetrics,
@@ -22,11 +23,13 @@ import { drainMember } from './members-core.ts';
 import { isGone, setHealth } from '../../membership/membership.ts';
 import type { WorkerMember } from '../workers/worker-member.ts';
 import type { MasterOutbox } from './outbox.ts';
-import { tune } from './tuning-core.ts';
+import { applyTuning } from './tuning-core.ts';
 import { SCALING_RULES } from '../scaling/comparisons.ts';
 import { keepForBacklog, nextTrigger, type ScalingChoice, type ScalingInputs } from '../scaling/policy.ts';
-import { isActive, restartServiceByLoad, slowMeasurements, Scaling } from '../scaling/state.ts';
-import type { TaskQueue } from '../queue/queue-state.ts';
+import { LoadWindow } from '../scaling/load-window.ts';
+import { ServiceByLoad } from '../scaling/service-by-load.ts';
+import { isActive, restartServiceByLoad, scaledWorkers, slowMeasurements, Scaling } from '../scaling/state.ts';
+import { lanesOfPool, type TaskQueue } from '../queue/queue-state.ts';
 import { asyncBacklogOf, inFlightOf, oldestSyncMs } from '../queue/task-queue.ts';
 
 /**
@@ -45,26 +48,32 @@ const LOG_AGAIN_MS = 30_000;
 const TAKE_OVER_TTL_MS = 30_000;
 
 export function onSetAutoscaler(out: MasterOutbox, { request, change }: MasterEventOf<'set-autoscaler'>): void {
+  const { minimum, maximum } = { ...out.state.settings.autoscaler, ...change };
+  if (minimum > maximum) {
+    out.reject(request, 'bad-request', { reason: `the minimum (${minimum}) is above the maximum (${maximum})` });
+    return;
+  }
+  changeAutoscaler(out, change);
+  out.respond(request, { kind: 'set' });
+}
+
+export function changeAutoscaler(out: MasterOutbox, change: AutoscalerChange): void {
   const { state } = out;
   const before = state.settings.autoscaler;
-  const settings: AutoscalerSettings = { ...before, ...change };
-  if (settings.minimum > settings.maximum) {
-    const reason = `the minimum (${settings.minimum}) is above the maximum (${settings.maximum})`;
-    out.reject(request, 'bad-request', { reason });
-    return;
-  }
-  if (JSON.stringify(settings) === JSON.stringify(before)) {
-    out.respond(request, { kind: 'set' });
-    return;
-  }
-  tune(out, request, { autoscaler: settings });
-  if (settings.enabled && (!before.enabled || settings.policy !== before.policy)) resetAutoscaler(out);
-  if (!settings.enabled) {
+  const { function: pool, ...parameters } = { ...before, ...change };
+  const settings: AutoscalerSettings = { ...parameters, ...(typeof pool === 'string' && { function: pool }) };
+  if (JSON.stringify(settings) === JSON.stringify(before)) return;
+  const isOtherPool = settings.function !== before.function;
+  if (!settings.enabled || isOtherPool) {
     for (const member of standbysOf(state)) activate(out, member);
     // The loop above skipped disconnected and suspect workers. Clear their `standby` flag too, so that they get tasks
     // as soon as they are healthy.
     for (const member of state.membership.members.values()) member.standby = false;
   }
+  applyTuning(out, { autoscaler: settings });
+  // The measurements of one pool say nothing about another.
+  if (isOtherPool) Object.assign(state.scaling, { window: new LoadWindow(out.nowMs), byLoad: new ServiceByLoad() });
+  if (settings.enabled && (!before.enabled || isOtherPool || settings.policy !== before.policy)) resetAutoscaler(out);
   out.publish({ type: 'autoscaler-set', settings });
 }
 
@@ -95,10 +104,10 @@ export function scale(out: MasterOutbox, cause: MasterEvent['kind']): void {
  * autoscaler is off.
  */
 export function scalingSnapshot(state: MasterState, nowMs: number): AutoscalerSnapshot {
-  const { scaling, membership } = state;
+  const { scaling } = state;
   const { autoscaler: settings } = state.settings;
   const { verdict, need, next } = scaling;
-  const members = [...membership.members.values()].filter((member) => !isGone(member));
+  const members = workersOf(state).filter((member) => !isGone(member));
   const active = members.filter(isActive).length;
   const desired = settings.enabled ? scaling.memory.desired : active;
   return {
@@ -118,7 +127,7 @@ export function scalingSnapshot(state: MasterState, nowMs: number): AutoscalerSn
 function resetAutoscaler(out: MasterOutbox): void {
   const { state, nowMs } = out;
   const { minimum, maximum } = state.settings.autoscaler;
-  const active = [...state.membership.members.values()].filter(isActive);
+  const active = workersOf(state).filter(isActive);
   // Carry the load measurements over into the new state, because they do not depend on the scaling policy.
   const { window, byLoad, rule, isPanelConnected, served, lastNumber } = state.scaling;
   const desired = Math.min(maximum, Math.max(minimum, active.length));
@@ -166,12 +175,13 @@ function clampToBounds({ state }: MasterOutbox, { nowMs }: ScalingInputs): Scali
 }
 
 function inputsOf(state: MasterState, nowMs: number): ScalingInputs {
-  const { scaling, membership, queue } = state;
+  const { scaling, queue, settings } = state;
+  const lanes = lanesOfPool(queue, settings.autoscaler.function);
   const { rate60, service, serviceAt, p95Ms, p95NowMs } = slowMeasurements(scaling, nowMs);
-  const active = [...membership.members.values()].filter(isActive);
+  const active = workersOf(state).filter(isActive);
   const capacity = active.reduce((sum, member) => sum + member.capacity, 0);
-  const oldestMs = oldestSyncMs(queue);
-  const backlog = asyncBacklogOf(queue, state.settings);
+  const oldestMs = oldestSyncMs(queue, lanes);
+  const backlog = asyncBacklogOf(queue, settings, lanes);
   // Every asynchronous task waits briefly even with spare capacity, so only a longer wait counts as a backlog.
   const hasAsyncBacklog = backlog.oldestMs !== null && nowMs - backlog.oldestMs >= BACKLOG_WAIT_MS;
   return {
@@ -183,7 +193,7 @@ function inputsOf(state: MasterState, nowMs: number): ScalingInputs {
     rate60,
     service,
     serviceAt,
-    queued: queue.readyCount.sync,
+    queued: lanes.readyCount.sync,
     asyncBacklog: hasAsyncBacklog ? backlog.count : 0,
     waitMs: oldestMs === null ? 0 : Math.max(0, nowMs - oldestMs),
     p95Ms,
@@ -194,16 +204,18 @@ function inputsOf(state: MasterState, nowMs: number): ScalingInputs {
 
 function metricsOf(state: MasterState, inputs: ScalingInputs, need: number | null): ScalingMetrics {
   const { active, rate2, rate6, rate60, service, queued, asyncBacklog, waitMs, p95Ms } = inputs;
+  const { queue, settings } = state;
+  const { oldestMs } = asyncBacklogOf(queue, settings, lanesOfPool(queue, settings.autoscaler.function));
   return {
     active,
-    standby: [...state.membership.members.values()].filter(({ health }) => health === 'standby').length,
+    standby: workersOf(state).filter(({ health }) => health === 'standby').length,
     rate2: rounded(rate2),
     rate6: rounded(rate6),
     rate60: rounded(rate60),
     serviceMs: service === null ? null : rounded(service.meanMs),
     serviceCv2: service === null ? null : rounded(service.cv2),
     queued: queued + asyncBacklog,
-    waitMs: Math.round(waitMs),
+    waitMs: Math.round(Math.max(waitMs, asyncBacklog > 0 ? inputs.nowMs - (oldestMs ?? inputs.nowMs) : 0)),
     p95Ms: p95Ms === null ? null : rounded(p95Ms),
     need,
   };
@@ -232,9 +244,9 @@ function logDecision(out: MasterOutbox, from: number, inputs: ScalingInputs, cho
 /** Promotes, demotes and drains workers until the number of active ones matches the desired count. */
 function applyDesiredCount(out: MasterOutbox): void {
   const { state, nowMs } = out;
-  const { scaling, membership, queue } = state;
+  const { scaling, queue } = state;
   const { desired } = scaling.memory;
-  const active = [...membership.members.values()].filter(isActive);
+  const active = workersOf(state).filter(isActive);
   const standbys = standbysOf(state);
   scaling.shortSinceMs = active.length < desired ? (scaling.shortSinceMs ?? nowMs) : null;
   for (let missing = desired - active.length; missing > 0; missing--) {
@@ -267,8 +279,8 @@ function byIdleness(queue: TaskQueue, a: WorkerMember, b: WorkerMember): number 
 }
 
 /** Returns standby workers: warm ones first, then the oldest. */
-function standbysOf({ membership }: MasterState): WorkerMember[] {
-  return [...membership.members.values()]
+function standbysOf(state: MasterState): WorkerMember[] {
+  return workersOf(state)
     .filter(
       ({ health, standby, link, drainUntilMs }) =>
         standby && link !== null && drainUntilMs === null && (health === 'standby' || health === 'joining'),
@@ -295,5 +307,8 @@ function standBy(out: MasterOutbox, member: WorkerMember, warmUpMs: number | nul
   setHealth(member, 'standby', out.nowMs);
   out.publish({ type: 'member-standby', node, incarnation, warmUpMs });
 }
+
+const workersOf = ({ membership, settings }: MasterState): WorkerMember[] =>
+  scaledWorkers(membership.members, settings.autoscaler);
 
 const rounded = (value: number): number => Math.round(value * 100) / 100;

@@ -25,8 +25,9 @@ import { retryAtMs, recordWorkerOutcome, requeueElsewhere } from './retry-core.t
 import { noteTimeout } from './retry-tracking.ts';
 import { abandon, asyncBacklogOf, addTask, complete, depth, findLease, inFlightOf } from '../queue/task-queue.ts';
 import { classOf } from '../scaling/service-by-load.ts';
-import { completeTakeOver, recordServiceTime } from '../scaling/state.ts';
-import { isDemo, isFinal, isRequest, isSameTask, type TaskRow, type TaskSpec } from '../queue/task-row.ts';
+import { lanesOf } from '../queue/queue-state.ts';
+import { completeTakeOver, isMeasured, recordServiceTime } from '../scaling/state.ts';
+import { isFinal, isRequest, isSameTask, type TaskRow, type TaskSpec } from '../queue/task-row.ts';
 import { bytesOfSpec } from '../queue/task-rows.ts';
 
 type Submit = MasterEventOf<'submit'>;
@@ -50,7 +51,7 @@ export function onSubmit(out: MasterOutbox, event: Submit): void {
     out.reject(request, 'no-worker', {});
     return;
   }
-  if (wait && shedOnArrival(out, request, deadlineMs)) return;
+  if (wait && shedOnArrival(out, request, spec.kind, deadlineMs)) return;
   // If the disk is full, reject tasks that must be logged. Asynchronous tasks are logged now. Tasks with a
   // client-chosen id or idempotency key (`keyed`) are logged when they end.
   const needsDisk = !wait || spec.keyed;
@@ -66,7 +67,7 @@ export function onSubmit(out: MasterOutbox, event: Submit): void {
 function startWaiting(out: MasterOutbox, { request, spec, deadlineMs }: Submit): void {
   const { state, nowMs } = out;
   const row = state.queue.rows.get(spec.id);
-  if (row === undefined || !isDemo(row)) state.scaling.window.arrived(nowMs);
+  if (row !== undefined && isMeasured(row, state.settings.autoscaler)) state.scaling.window.arrived(nowMs);
   state.balancing.budget.request(nowMs);
   awaitOutcome(out, spec.id, request, deadlineMs);
   if (row !== undefined && deadlineMs !== undefined) row.deadlineAtMs = nowMs + deadlineMs;
@@ -204,7 +205,7 @@ export function applyOutcome(out: MasterOutbox, row: TaskRow, outcome: TaskOutco
     // A failure that no retry can fix, such as a division by zero, does not count against the worker.
     const isWorkerError = !outcome.ok && outcome.retry;
     recordWorkerOutcome(out, row.lease, isWorkerError ? 'error' : 'ok');
-    if (row.lane === 'sync' && !isDemo(row)) {
+    if (isMeasured(row, state.settings.autoscaler)) {
       const served = { worker, taskClass: classOf(row), heldMs: nowMs - sinceMs, concurrency: queue.leasedCount };
       recordServiceTime(scaling, served, nowMs);
     }
@@ -267,7 +268,8 @@ function hasCapacity(out: MasterOutbox, kind: string): boolean {
   );
   const externalCapacity = external.reduce((sum, workers) => sum + (workers.capacityFor?.(out, kind) ?? 0), 0);
   // Tasks that are already queued go first. A new task can start at once only if a free worker is left over.
-  return freeWorkers.length + externalCapacity > queue.readyCount.sync + asyncBacklogOf(queue, settings).count;
+  const lanes = lanesOf(queue, kind);
+  return freeWorkers.length + externalCapacity > lanes.readyCount.sync + asyncBacklogOf(queue, settings, lanes).count;
 }
 
 /** Rejects a request if the disk has no space for new tasks. Returns true if rejected. */

@@ -10,11 +10,16 @@ import { requeueFromWorker } from '../queue/task-queue.ts';
 
 /** Applies settings immediately and responds once the change is durable. */
 export function tune(out: MasterOutbox, request: number, tuning: Partial<Tuning>): void {
+  applyTuning(out, tuning);
+  out.respond(request, { kind: 'set' });
+}
+
+export function applyTuning(out: MasterOutbox, tuning: Partial<Tuning>): void {
   const { state } = out;
   const entry: MasterLogEntry = { e: 'tuned', tuning };
   state.settings = { ...state.settings, ...tuning };
   applyEntry(state.queue, entry);
-  out.respond(request, { kind: 'set' }, [entry]);
+  out.persist([entry]);
 }
 
 /** Changes the failure detector's parameters. Workers learn a new interval from the reply to their next heartbeat. */

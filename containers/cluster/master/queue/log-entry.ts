@@ -37,6 +37,8 @@ export type MasterLogEntry =
       atMs: number;
     }
   | { e: 'redriven'; id: string; batch?: string; tally?: Tally; atMs: number }
+  /** The panel has stored the results of these chunks, or has ended their run, whose `batch` is then set. */
+  | { e: 'removed'; tasks: string[]; batch: string | null }
   /** Settings were changed at runtime. */
   | { e: 'tuned'; tuning: Partial<Tuning> }
   /** A webhook worker registered. `webhook-gone` removes its registration. */

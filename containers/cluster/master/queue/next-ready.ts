@@ -4,7 +4,7 @@
  * Tasks in the pulled lane are meant for workers that poll. They are selected here only if the setting `orders.native`
  * is on and the other lanes have no candidate.
  */
-import type { TaskQueue } from './queue-state.ts';
+import type { Lanes, TaskQueue } from './queue-state.ts';
 import type { MasterSettings } from './settings.ts';
 import type { TaskLane, TaskRow } from './task-row.ts';
 
@@ -21,11 +21,12 @@ const anything: TaskPredicate = () => true;
 export function nextReady(
   queue: TaskQueue,
   settings: MasterSettings,
+  lanes: Lanes = queue,
   matches: TaskPredicate = anything,
 ): TaskRow | null {
-  const sync = headOf(queue, 'sync', matches);
-  const durable = headOf(queue, 'durable', matches);
-  if (sync === null && durable === null) return settings.orders.native ? headOf(queue, 'pulled', matches) : null;
+  const sync = headOf(queue, 'sync', lanes, matches);
+  const durable = headOf(queue, 'durable', lanes, matches);
+  if (sync === null && durable === null) return settings.orders.native ? headOf(queue, 'pulled', lanes, matches) : null;
   if (sync === null || durable === null) return sync ?? durable;
   return isDurableTurn(queue, settings) ? durable : sync;
 }
@@ -42,11 +43,16 @@ export function isDurableTurn({ syncDispatchStreak }: TaskQueue, { durableLaneEv
  * Returns the first ready task in a lane (one of the task FIFOs) that satisfies `matches` and is not yet assigned to a
  * worker. First removes stale ids from the head of the lane, then scans at most SCAN_MAX ids.
  */
-export function headOf(queue: TaskQueue, lane: TaskLane, matches: TaskPredicate = anything): TaskRow | null {
-  const fifo = queue.ready[lane];
+export function headOf(
+  queue: TaskQueue,
+  lane: TaskLane,
+  lanes: Lanes = queue,
+  matches: TaskPredicate = anything,
+): TaskRow | null {
+  const fifo = lanes.ready[lane];
   for (let id = fifo.peek(); id !== undefined; id = fifo.peek()) {
     const row = readyIn(queue, lane, id);
-    if (row !== null) return matches(row) ? row : scanForMatch(queue, lane, matches);
+    if (row !== null) return matches(row) ? row : scanForMatch(queue, lane, lanes, matches);
     // The id at the head is stale.
     fifo.shift();
   }
@@ -54,8 +60,8 @@ export function headOf(queue: TaskQueue, lane: TaskLane, matches: TaskPredicate 
 }
 
 /** Returns the first ready task that satisfies `matches` among a lane's first SCAN_MAX ids. */
-function scanForMatch(queue: TaskQueue, lane: TaskLane, matches: TaskPredicate): TaskRow | null {
-  const matchingId = queue.ready[lane].find((id) => {
+function scanForMatch(queue: TaskQueue, lane: TaskLane, lanes: Lanes, matches: TaskPredicate): TaskRow | null {
+  const matchingId = lanes.ready[lane].find((id) => {
     const candidate = readyIn(queue, lane, id);
     return candidate !== null && matches(candidate);
   }, SCAN_MAX);

@@ -104,6 +104,10 @@ export function applyEntry(queue: TaskQueue, entry: MasterLogEntry): void {
       if (entry.end !== null) endBatch(queue, batch, entry.end, entry.atMs);
       return;
     }
+    case 'removed':
+      for (const task of entry.tasks) queue.rows.delete(task);
+      if (entry.batch !== null) queue.batches.delete(entry.batch);
+      return;
     case 'tuned':
       Object.assign(queue.tuning, entry.tuning);
       return;

@@ -1,6 +1,7 @@
 /** The state of the task queue. It can be rebuilt from the log. */
 import { ChurnMap } from '../../algorithms/churn-map.ts';
-import type { BatchEvent } from '../../../shared/protocol/tasks.ts';
+import { functionNameOf } from '../../../shared/protocol/functions.ts';
+import { isBuiltInKind, type BatchEvent } from '../../../shared/protocol/tasks.ts';
 import { WorkerQueues } from './worker-queues.ts';
 import type { BatchRow } from './batch-row.ts';
 import { Fifo } from './fifo.ts';
@@ -9,16 +10,23 @@ import type { Tuning } from './settings.ts';
 import type { IdempotencyRow, TaskLane, TaskRow } from './task-row.ts';
 import { TaskRows } from './task-rows.ts';
 
-export class TaskQueue {
+/** The ready tasks of one pool of workers. Pools have separate lanes, so that none waits behind another's tasks. */
+export class Lanes {
+  /** The FIFO of ready task ids for each lane. Ids are deleted lazily, so `nextReady` skips those that are stale. */
+  ready: Record<TaskLane, Fifo> = { sync: new Fifo(), durable: new Fifo(), pulled: new Fifo() };
+  /** Number of ready tasks in each lane, including those in the per-worker queues (`workerQueues`). */
+  readyCount: Record<TaskLane, number> = { sync: 0, durable: 0, pulled: 0 };
+}
+
+/** The queue's own lanes are those of the built-in kinds. */
+export class TaskQueue extends Lanes {
   /** Boot epoch, which increases at each start of the master. It is the first half of every lease token. */
   epoch = 0;
   /** Counter that forms the second half of every lease token. */
   lastToken = 0;
   rows = new TaskRows();
-  /** The FIFO of ready task ids for each lane. Ids are deleted lazily, so `nextReady` skips those that are stale. */
-  ready: Record<TaskLane, Fifo> = { sync: new Fifo(), durable: new Fifo(), pulled: new Fifo() };
-  /** Number of ready tasks in each lane, including those in the per-worker queues (`workerQueues`). */
-  readyCount: Record<TaskLane, number> = { sync: 0, durable: 0, pulled: 0 };
+  /** The lanes of each function, by its name. */
+  functionLanes = new Map<string, Lanes>();
   /** Per-worker queues of ready tasks that are already assigned to a worker. */
   workerQueues = new WorkerQueues();
   /** Ids of READY tasks that are in backoff. */
@@ -55,4 +63,23 @@ export class TaskQueue {
   webhooks = new Map<string, WebhookRow>();
   /** Sequence number of the newest fruit-order task. */
   lastFruit = 0;
+}
+
+/** The function that a kind belongs to; undefined for a built-in kind. */
+export const poolOf = (kind: string): string | undefined => (isBuiltInKind(kind) ? undefined : functionNameOf(kind));
+
+export function lanesOfPool(queue: TaskQueue, pool: string | undefined): Lanes {
+  if (pool === undefined) return queue;
+  const lanes = queue.functionLanes.get(pool) ?? new Lanes();
+  queue.functionLanes.set(pool, lanes);
+  return lanes;
+}
+
+export const lanesOf = (queue: TaskQueue, kind: string): Lanes => lanesOfPool(queue, poolOf(kind));
+
+/** Number of ready tasks in a lane, in all pools. */
+export function countReady(queue: TaskQueue, lane: TaskLane): number {
+  let count = queue.readyCount[lane];
+  for (const { readyCount } of queue.functionLanes.values()) count += readyCount[lane];
+  return count;
 }

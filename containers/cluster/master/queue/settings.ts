@@ -15,6 +15,8 @@ export type Tuning = {
   autoscaler: AutoscalerSettings;
   /** Settings for fruit orders: their execution times, and whether built-in workers take their tasks. */
   orders: OrderSettings;
+  /** Names of the functions that the panel has loaded. */
+  functions: string[];
 };
 
 const FIXED = {
@@ -85,5 +87,6 @@ export function defaultSettings(heartbeatIntervalMs: number, memoryBytes = 0): M
     lineMode: { quitStops: false },
     autoscaler: autoscalerDefaults(memoryBytes),
     orders: ORDER_DEFAULTS,
+    functions: [],
   };
 }

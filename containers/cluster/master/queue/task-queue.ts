@@ -15,7 +15,7 @@ import { ensureLogged, logLater, makeRoom, retainCompletedRequest, retainFinishe
 import type { MasterLogEntry } from './log-entry.ts';
 import { headOf, SCAN_MAX, readyIn } from './next-ready.ts';
 import { applyEntry } from './queue-replay.ts';
-import type { TaskQueue } from './queue-state.ts';
+import { countReady, lanesOf, type Lanes, type TaskQueue } from './queue-state.ts';
 import type { MasterSettings } from './settings.ts';
 import { createRow, isDemo, isFinal, type TaskLane, type TaskRow, type TaskSpec } from './task-row.ts';
 
@@ -70,32 +70,36 @@ export function enqueueById(queue: TaskQueue, id: string, nowMs: number): void {
 /** Puts a ready task in a worker's queue: at the back, or at the front for a retry. */
 export function enqueueAtWorker(queue: TaskQueue, row: TaskRow, worker: string, end: 'front' | 'back'): void {
   queue.workerQueues.add(worker, row.id, end);
-  if (queue.ready[row.lane].peek() === row.id) queue.ready[row.lane].shift();
+  const fifo = lanesOf(queue, row.kind).ready[row.lane];
+  if (fifo.peek() === row.id) fifo.shift();
 }
 
 /** Moves the tasks in a worker's queue back to the front of their lanes, preserving order. */
 export function requeueFromWorker(queue: TaskQueue, worker: string): void {
   for (const id of queue.workerQueues.recall(worker).toReversed()) {
     const row = queue.rows.get(id);
-    if (row !== undefined) queue.ready[row.lane].unshift(id);
+    if (row !== undefined) lanesOf(queue, row.kind).ready[row.lane].unshift(id);
   }
 }
 
-/** Returns the arrival time in ms of the oldest request at the head of any queue. Null if none is waiting. */
-export function oldestSyncMs(queue: TaskQueue): number | null {
+/** Returns the arrival time in ms of the oldest request at the head of any queue of a pool. Null if none is waiting. */
+export function oldestSyncMs(queue: TaskQueue, lanes: Lanes): number | null {
   const heads = queue.workerQueues.workers().map((worker) => queue.rows.get(queue.workerQueues.peek(worker) ?? ''));
-  const times = [...heads, headOf(queue, 'sync')].flatMap((row) => (row ? [row.createdAtMs] : []));
+  const times = [...heads, headOf(queue, 'sync', lanes)].flatMap((row) =>
+    row && lanesOf(queue, row.kind) === lanes ? [row.createdAtMs] : [],
+  );
   return times.length === 0 ? null : Math.min(...times);
 }
 
-/** Returns how many asynchronous tasks are waiting for a built-in worker, and since when the oldest has waited. */
+/** Returns how many asynchronous tasks are waiting for a worker of a pool, and since when the oldest has waited. */
 export function asyncBacklogOf(
   queue: TaskQueue,
   { orders }: MasterSettings,
+  pool: Lanes,
 ): { count: number; oldestMs: number | null } {
   const lanes = orders.native ? (['durable', 'pulled'] as const) : (['durable'] as const);
-  const times = lanes.flatMap((lane) => headOf(queue, lane)?.updatedAtMs ?? []);
-  const count = lanes.reduce((sum, lane) => sum + queue.readyCount[lane], 0);
+  const times = lanes.flatMap((lane) => headOf(queue, lane, pool)?.updatedAtMs ?? []);
+  const count = lanes.reduce((sum, lane) => sum + pool.readyCount[lane], 0);
   return { count, oldestMs: times.length === 0 ? null : Math.min(...times) };
 }
 
@@ -159,6 +163,17 @@ export function abandon(queue: TaskQueue, row: TaskRow): void {
   if (row.idempotency !== undefined) queue.keys.delete(scoped(row.idempotency, row).key);
 }
 
+/** Removes logged tasks in any state, and also `batch` unless it is null. */
+export function removeTasks(queue: TaskQueue, rows: readonly TaskRow[], batch: string | null): MasterLogEntry[] {
+  for (const row of rows) {
+    removeFromReady(queue, row);
+    removeFromLeased(queue, row);
+  }
+  const entry: MasterLogEntry = { e: 'removed', tasks: rows.map(({ id }) => id), batch };
+  applyEntry(queue, entry);
+  return [entry];
+}
+
 /** Makes a DEAD task READY again and resets its attempts. From now on it is logged. */
 export function redrive(queue: TaskQueue, row: TaskRow, nowMs: number): MasterLogEntry[] {
   const rowEntries = ensureLogged(row);
@@ -202,8 +217,8 @@ export function inFlightOf(queue: TaskQueue, worker: string): number {
 
 /** Counts unfinished tasks: `waiting` without a worker (backoff included), `inFlight` with one. */
 export function depth(queue: TaskQueue): { waiting: number; inFlight: number } {
-  const { readyCount, delayed, leasedCount } = queue;
-  return { waiting: readyCount.sync + readyCount.durable + readyCount.pulled + delayed.size, inFlight: leasedCount };
+  const ready = countReady(queue, 'sync') + countReady(queue, 'durable') + queue.readyCount.pulled;
+  return { waiting: ready + queue.delayed.size, inFlight: queue.leasedCount };
 }
 
 export function sameToken(a: LeaseToken, b: LeaseToken): boolean {
@@ -275,8 +290,9 @@ function makeReady(queue: TaskQueue, row: TaskRow, nowMs: number, end: 'front' |
 }
 
 function enqueue(queue: TaskQueue, row: TaskRow, end: 'front' | 'back'): void {
-  queue.readyCount[row.lane]++;
-  const fifo = queue.ready[row.lane];
+  const { ready, readyCount } = lanesOf(queue, row.kind);
+  readyCount[row.lane]++;
+  const fifo = ready[row.lane];
   if (end === 'front') fifo.unshift(row.id);
   else fifo.push(row.id);
 }
@@ -289,14 +305,15 @@ function enqueue(queue: TaskQueue, row: TaskRow, end: 'front' | 'back'): void {
 export function removeFromReady(queue: TaskQueue, row: TaskRow): void {
   if (row.state !== 'READY') return;
   if (queue.delayed.size > 0 && queue.delayed.delete(row.id)) return;
-  queue.readyCount[row.lane]--;
+  const { ready, readyCount } = lanesOf(queue, row.kind);
+  readyCount[row.lane]--;
   if (queue.workerQueues.has(row.id)) {
     queue.workerQueues.remove(row.id);
     return;
   }
-  const fifo = queue.ready[row.lane];
+  const fifo = ready[row.lane];
   fifo.remove(row.id, SCAN_MAX);
-  if (fifo.length > STALE_IDS_MAX + 2 * queue.readyCount[row.lane])
+  if (fifo.length > STALE_IDS_MAX + 2 * readyCount[row.lane])
     fifo.retain((id) => readyIn(queue, row.lane, id) !== null);
 }
 

@@ -7,12 +7,14 @@
  *
  * DONE and DEAD are final; only an explicit redrive makes a DEAD one READY again.
  */
+import { parseExactJson } from '../../algorithms/exact-json.ts';
+import { isChunkKind } from '../../../shared/protocol/functions.ts';
 import type { LeaseToken } from '../../protocol/compute-messages.ts';
 import {
   DEFAULT_TENANT,
   DEMO_TENANT,
+  isBuiltInKind,
   type OperationTaskView,
-  type TaskKind,
   type TaskStatus,
   type TaskView,
 } from '../../../shared/protocol/tasks.ts';
@@ -42,8 +44,9 @@ export type Lease = { token: LeaseToken; worker: string; incarnation: number; si
 
 export type TaskSpec = {
   id: string;
-  kind: TaskKind;
+  kind: string;
   form: TaskForm;
+  /** For a function, the payload and the result are JSON text. */
   payload: unknown;
   /** True if the client may resubmit the task, because it chose the task's id or sent an idempotency key. */
   keyed: boolean;
@@ -167,14 +170,15 @@ function isoTime(atMs: number): string {
 
 /** The task as shown in lists. */
 export function viewOf(row: TaskRow): TaskView {
+  const isCall = !isBuiltInKind(row.kind) && !isChunkKind(row.kind);
   return {
     id: row.id,
-    payload: row.payload,
+    payload: isCall ? parseExactJson(String(row.payload)) : row.payload,
     status: STATUS[row.state],
     assigned_to: row.state === 'READY' ? null : row.worker,
     created_at: isoTime(row.createdAtMs),
     updated_at: isoTime(row.updatedAtMs),
-    result: row.result,
+    result: isCall ? parseExactJson(String(row.result)) : row.result,
     kind: row.kind,
     error: row.error,
     attempts: row.attempts,

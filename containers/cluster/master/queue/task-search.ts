@@ -1,4 +1,5 @@
 /** Filters of task lists and redrives. */
+import { isChunkKind } from '../../../shared/protocol/functions.ts';
 import { DEFAULT_TENANT, type TaskFilter } from '../../../shared/protocol/tasks.ts';
 import { isDemo, type TaskRow } from './task-row.ts';
 
@@ -7,6 +8,7 @@ export function matcherOf({ search, kind, worker, batch, tenant }: TaskFilter): 
   const needle = search?.toLowerCase();
   return (row) =>
     !isDemo(row) &&
+    !isChunkKind(row.kind) &&
     (kind === undefined || row.kind === kind) &&
     (worker === undefined || row.worker === worker) &&
     (batch === undefined || row.batch === batch) &&

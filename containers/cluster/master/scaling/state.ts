@@ -3,6 +3,8 @@ import type { AutoscalerSettings, NextTrigger, ScalingVerdict } from '../../../s
 import { LoadWindow } from './load-window.ts';
 import type { Members, WorkerMember } from '../workers/worker-member.ts';
 import type { MonitorEvent } from '../../../shared/protocol/stream.ts';
+import { poolOf } from '../queue/queue-state.ts';
+import { isDemo, type TaskRow } from '../queue/task-row.ts';
 import { ServiceByLoad } from './service-by-load.ts';
 import { ScalingRuleState, type ScalingInputs, type ScalingRule } from './policy.ts';
 
@@ -127,9 +129,17 @@ export function completeTakeOver(scaling: Scaling, node: string, nowMs: number):
 /** Raises the desired count to cover workers that were active before the master restarted. */
 export function adopt({ memory }: Scaling, autoscaler: AutoscalerSettings, members: Members): void {
   if (!autoscaler.enabled) return;
-  const active = [...members.values()].filter(isActive).length;
+  const active = scaledWorkers(members, autoscaler).filter(isActive).length;
   memory.desired = Math.min(autoscaler.maximum, Math.max(memory.desired, active));
 }
+
+/** The workers of the pool that the autoscaler measures and scales. */
+export const scaledWorkers = (members: Members, autoscaler: AutoscalerSettings): WorkerMember[] =>
+  [...members.values()].filter(({ pool }) => pool === autoscaler.function);
+
+/** Whether a task is a request to the autoscaler's pool. */
+export const isMeasured = (row: TaskRow, autoscaler: AutoscalerSettings): boolean =>
+  row.lane === 'sync' && !isDemo(row) && poolOf(row.kind) === autoscaler.function;
 
 /** True when a worker gets work, or will get it after its first heartbeat. */
 export function isActive({ health, standby, link, drainUntilMs, external }: WorkerMember): boolean {

@@ -1,4 +1,5 @@
 /** Builds the balancer's part of the telemetry samples. */
+import { countReady } from '../queue/queue-state.ts';
 import type { BalancerState, WorkerLoad } from '../../../shared/protocol/stream.ts';
 import type { MasterState } from '../decisions/core-types.ts';
 import { isGone } from '../../membership/membership.ts';
@@ -39,7 +40,7 @@ export function workerLoads(state: MasterState, nowMs: number, dispatchedBefore:
 }
 
 export function balancerState({ queue, settings, balancing, counters }: MasterState): BalancerState {
-  const queueDepth = queue.readyCount.sync;
+  const queueDepth = countReady(queue, 'sync');
   const waitMs = waitOf(queueDepth, balancing);
   return {
     policy: settings.balancer.policy,

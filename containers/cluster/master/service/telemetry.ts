@@ -1,4 +1,5 @@
 /** Aggregates the master's measurements into the periodic samples that are streamed to the panel, and into /metrics. */
+import { functionNameOf } from '../../../shared/protocol/functions.ts';
 import { readPhi } from '../../algorithms/phi-accrual.ts';
 import { sumEdges } from '../../gateway/edge-counts.ts';
 import type { RecordGateway } from '../../gateway/record-gateway.ts';
@@ -58,7 +59,7 @@ export class MasterTelemetry {
   finished(finished: Finished): void {
     const durationMs = finished.finishedAtMs - finished.acceptedAtMs;
     const { row, series, worker, leasedAtMs, finishedAtMs, outcome } = finished;
-    const { kind } = row;
+    const kind = functionNameOf(row.kind);
     this.#latencies.record(series, durationMs, kind);
     if (worker !== null) this.#latencies.recordAt(worker, series, finishedAtMs - leasedAtMs, kind);
     this.#durations[finished.series === 'task-sync' ? 'sync' : 'durable'].observe(durationMs / 1_000);

@@ -3,6 +3,7 @@
  */
 import type { WorkerInfo } from '../../protocol/compute-messages.ts';
 import type { ExternalKind } from '../../../shared/protocol/external.ts';
+import { functionNameOf, isChunkKind } from '../../../shared/protocol/functions.ts';
 import type { MonitorEvent } from '../../../shared/protocol/stream.ts';
 import {
   createMember,
@@ -19,6 +20,8 @@ export type WorkerMember = MonitoredNode & {
   external: ExternalKind | null;
   capacity: number;
   kinds: ReadonlySet<string>;
+  /** The function that the worker holds, if any. */
+  pool: string | undefined;
   /** `host:port` of the worker's liveness probe. */
   probe: string;
   /** True when the worker gets no tasks until it is promoted. */
@@ -36,6 +39,9 @@ export type WorkerMember = MonitoredNode & {
 export type Members = ReadonlyMap<string, WorkerMember>;
 export type WorkerMembership = Membership<WorkerMember>;
 
+export const poolOfWorker = ({ kinds }: WorkerInfo): string | undefined =>
+  kinds.filter(isChunkKind).map(functionNameOf)[0];
+
 export function createWorker(
   hello: { node: string; incarnation: number; link: number; info: WorkerInfo; standby?: boolean },
   nowMs: number,
@@ -48,6 +54,7 @@ export function createWorker(
     external,
     capacity: info.capacity,
     kinds: new Set(info.kinds),
+    pool: poolOfWorker(info),
     probe: info.probe,
     standby,
     drainUntilMs: null,

@@ -3,7 +3,6 @@
  */
 import { messageOf } from '../../../shared/protocol/errors.ts';
 import type { TaskOutcome } from '../../protocol/compute-messages.ts';
-import { ERROR_LENGTH_MAX } from '../../../shared/protocol/compute-limits.ts';
 import type { TaskKind } from '../../../shared/protocol/tasks.ts';
 import { calculator } from './calculator.ts';
 import { echo } from './echo.ts';
@@ -18,11 +17,11 @@ const KINDS: Record<TaskKind, RunKind<never>> = { calculator, echo, work, fruit,
 export const KIND_NAMES = Object.keys(KINDS);
 
 /** Runs a task of any kind. Never throws and never rejects. */
-export function runKind(kind: TaskKind, payload: unknown, context: KindContext): TaskOutcome | Promise<TaskOutcome> {
+export function runKind(kind: string, payload: unknown, context: KindContext): TaskOutcome | Promise<TaskOutcome> {
   // A newer master may send a kind that this build does not know.
   if (!Object.hasOwn(KINDS, kind)) return { ok: false, error: `the kind ${kind} is not known here`, retry: false };
   try {
-    const outcome = KINDS[kind](payload as never, context);
+    const outcome = KINDS[kind as TaskKind](payload as never, context);
     return outcome instanceof Promise ? outcome.catch(failure) : outcome;
   } catch (error) {
     return failure(error);
@@ -30,6 +29,5 @@ export function runKind(kind: TaskKind, payload: unknown, context: KindContext):
 }
 
 function failure(error: unknown): TaskOutcome {
-  const reason = messageOf(error);
-  return { ok: false, error: reason.slice(0, ERROR_LENGTH_MAX), retry: true };
+  return { ok: false, error: messageOf(error), retry: true };
 }

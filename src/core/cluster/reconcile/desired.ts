@@ -25,6 +25,8 @@ export type DesiredNode = {
   host?: string | undefined;
   /** Whether the node may run only on `host`. */
   isPinned?: boolean | undefined;
+  /** The user's function that a worker holds. */
+  function?: string | undefined;
 };
 
 /**
@@ -44,19 +46,35 @@ export function initialDesired(counts: Record<SpawnableRole, number>): DesiredCl
   return withSpawned(workers, 'datanode', counts.datanode).desired;
 }
 
-/** Adds `count` nodes of a role, optionally pinned to one host. */
+/** A cluster for a run, which needs no record store. */
+export const masterOnly = (): DesiredCluster => ({
+  nodes: [runningNode('master', 'master')],
+  next: { worker: 1, datanode: 1 },
+});
+
+export const hasHeadnode = (desired: DesiredCluster): boolean => desiredNode(desired, 'headnode') !== undefined;
+
+/** Adds `count` nodes of a role, optionally pinned to one host, or as workers of a function. */
 export function withSpawned(
   desired: DesiredCluster,
   role: SpawnableRole,
   count: number,
   pinnedTo?: string,
+  pool?: string,
 ): { desired: DesiredCluster; nodes: string[] } {
   const first = desired.next[role];
   const nodes = Array.from({ length: count }, (_, index) => nodeName(role, first + index));
   const pinning = pinnedTo === undefined ? {} : { host: pinnedTo, isPinned: true };
   return {
     desired: {
-      nodes: [...desired.nodes, ...nodes.map((node) => ({ ...runningNode(node, role), ...pinning }))],
+      nodes: [
+        ...desired.nodes,
+        ...nodes.map((node) => ({
+          ...runningNode(node, role),
+          ...pinning,
+          ...(pool !== undefined && { function: pool }),
+        })),
+      ],
       next: { ...desired.next, [role]: first + count },
     },
     nodes,
@@ -71,7 +89,8 @@ export function withSpawned(
 export function resumed(saved: DesiredCluster, counts: Record<SpawnableRole, number>): DesiredCluster {
   const staying = saved.nodes.filter((node) => node.intent !== 'draining' && node.intent !== 'removed');
   const workers = staying.filter((node) => node.role === 'worker').slice(0, counts.worker);
-  const others = staying.filter((node) => node.role !== 'worker');
+  const missing = hasHeadnode(saved) ? [] : [runningNode('headnode', 'headnode')];
+  const others = [...staying.filter((node) => node.role !== 'worker'), ...missing];
   let desired: DesiredCluster = {
     nodes: [...others, ...workers].map(({ node, role, host, isPinned }) => ({
       ...runningNode(node, role),

@@ -26,12 +26,17 @@ export function scalingPlan(
   desired: DesiredCluster,
   snapshot: ClusterSnapshot,
   nowMs: number,
+  isExtra: (node: string) => boolean = () => false,
 ): ScalingPlan {
   // Do nothing while the autoscaler is off. A worker that drains then was stopped by the user or is exiting by itself.
   // It must not be removed, so that it stays visible as a dead node.
   if (!autoscaler.settings.enabled) return NO_CHANGE;
   const byName = new Map(snapshot.nodes.map((node) => [node.node, node]));
-  const workers = desired.nodes.filter(({ role }) => role === 'worker');
+  const allWorkers = desired.nodes.filter(({ role }) => role === 'worker');
+  // An extra worker is replacing one with outdated code, and does not count until it has.
+  const workers = allWorkers.filter(
+    (worker) => worker.function === autoscaler.settings.function && !isExtra(worker.node),
+  );
   // Also remove workers that died while draining. They were being removed anyway, so they are not kept as dead nodes.
   const drained = workers.filter(
     ({ node, intent }) => (intent === 'running' || intent === 'killed') && byName.get(node)?.leaving === true,
@@ -47,7 +52,7 @@ export function scalingPlan(
     .sort((a, b) => nodeNumber(b.node) - nodeNumber(a.node))
     .slice(0, surplus);
   const missing = Math.max(0, autoscaler.wanted - staying.length);
-  const room = NODES_MAX.worker - workers.length;
+  const room = NODES_MAX.worker - allWorkers.length;
   const start = recentCrashes(snapshot, nowMs) >= CRASHES_MAX ? 0 : Math.min(missing, Math.max(0, room));
   return { start, remove: [...drained, ...unregistered].map(({ node }) => node) };
 }

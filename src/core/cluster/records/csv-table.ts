@@ -20,11 +20,15 @@ export type CsvRow = { line: number; cells: string[]; written?: string[] };
 export type CsvTable = { layout: CsvLayout; head: CsvRow[]; skipped: CsvRow[]; header: string[]; rows: CsvRow[] };
 
 /** The header must be within this many characters of the start. */
-const HEAD_CHARACTERS = 10_000;
+export const HEAD_CHARACTERS = 10_000;
 /** Several times the largest value in Base64. The parser needs seconds and gigabytes for a much longer row. */
 const ROW_BYTES_MAX = 2 * 1024 * 1024;
 const LINE_END = /\r\n|\r|\n/g;
-const DIALECT: Options = { record_delimiter: ['\r\n', '\n', '\r'], relax_column_count: true, relax_quotes: true };
+export const DIALECT: Options = {
+  record_delimiter: ['\r\n', '\n', '\r'],
+  relax_column_count: true,
+  relax_quotes: true,
+};
 
 /** Whatever `layout` leaves out is taken from the file. Throws an `ImportError` for broken quoting or a huge row. */
 export function readCsvTable(text: string, layout: Partial<CsvLayout>): CsvTable {
@@ -79,7 +83,7 @@ function withSpaces(cells: readonly string[], raw: string, delimiter: Separator)
 }
 
 /** The separator of a line that names key and value, or else the one that gives the most rows the same width. */
-function separatorOf(head: string): Separator {
+export function separatorOf(head: string): Separator {
   const lines = head.split(LINE_END);
   const named = SEPARATORS.find((separator) => lines.some((line) => namesKeyAndValue(line.split(separator))));
   if (named !== undefined) return named;

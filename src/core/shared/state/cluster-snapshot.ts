@@ -51,6 +51,8 @@ export type NodeSnapshot = {
    * started by Orrery.
    */
   external?: ExternalKind;
+  /** The user's function that a worker holds. */
+  function?: string;
   /** Set for a container of a Compose project. */
   service?: ServiceInfo;
   measuring?: Measuring;

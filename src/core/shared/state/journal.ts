@@ -64,7 +64,7 @@ export type JournalBody =
   /**
    * In this and the following events, `found` means that the container was already running when Orrery first saw it.
    */
-  | { type: 'node-wanted'; node: string; role: NodeRole; by: Actor; found?: true }
+  | { type: 'node-wanted'; node: string; role: NodeRole; by: Actor; found?: true; function?: string }
   /** `host`: set in multi-host clusters. */
   | { type: 'node-launched'; node: string; role: NodeRole; host?: string | undefined; found?: true }
   /** The engine's description of a Compose project's container: service, image, ports and dependencies. */

@@ -144,7 +144,10 @@ type NodeBody = Extract<JournalBody, { node: string }>;
 function reduceNode(snapshot: ClusterSnapshot, body: NodeBody, atMs: number): ClusterSnapshot {
   switch (body.type) {
     case 'node-wanted':
-      return withNewNode(snapshot, body.node, newNodeSnapshot(body.node, body.role, atMs));
+      return withNewNode(snapshot, body.node, {
+        ...newNodeSnapshot(body.node, body.role, atMs),
+        ...(body.function !== undefined && { function: body.function }),
+      });
     case 'node-removed':
       return { ...snapshot, nodes: snapshot.nodes.filter((node) => node.node !== body.node) };
     default: {

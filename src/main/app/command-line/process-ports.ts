@@ -26,6 +26,7 @@ export async function runProcess(
     // Sanitise control characters only if stdout is a terminal. Files and pipes get the exact text.
     stdout: (text) => process.stdout.write(process.stdout.isTTY ? printable(text) : text),
     stderr: (text) => process.stderr.write(printable(text)),
+    ...(process.stderr.isTTY && { status }),
     onSignal(stop) {
       for (const signal of SIGNALS) process.on(signal, () => stop(signal));
       // Treat Ctrl-Break on Windows like SIGTERM. Other platforms never emit SIGBREAK.
@@ -34,6 +35,11 @@ export async function runProcess(
   });
   await Promise.all([flushed(process.stdout), flushed(process.stderr)]);
   process.exit(code);
+}
+
+function status(text: string): void {
+  // A line that wraps could not be erased.
+  process.stderr.write(`\r\u001b[K${printable(text).slice(0, (process.stderr.columns || 80) - 1)}`);
 }
 
 /** Asks a yes/no question at the terminal. Any reply other than yes means no, including EOF and Ctrl-C. */

@@ -25,6 +25,7 @@ import { addRecordCommand } from '../../shared/command-line/record.ts';
 import { addRecordsCommands } from '../../cluster/command-line/records.ts';
 import { addFailoverCommand } from '../../compose/command-line/failover.ts';
 import { addResilienceCommand } from '../../compose/command-line/resilience.ts';
+import { addRunCommand } from '../../cluster/command-line/run.ts';
 import { addScaleCommand } from '../../cluster/command-line/scale.ts';
 import { addNodeCommands } from '../../cluster/command-line/spawn.ts';
 import { addTestCommand } from './test.ts';
@@ -65,6 +66,7 @@ export function createProgram({ version, stdout, stderr }: CommandPorts, act: Ru
       '\nExit codes: 0 done, 1 failed, 2 bad usage. Results go to stdout, everything else to stderr.',
     );
 
+  addRunCommand(program, act);
   addClusterCommands(program, act);
   addPsCommand(program, act);
   addNodeCommands(program, act);

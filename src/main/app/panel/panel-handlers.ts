@@ -30,6 +30,7 @@ import type { PanelClock } from '../../shared/panel-clock.ts';
 import type { LatencyService } from '../../shared/system/latency-service.ts';
 import { faultHandlers } from '../../shared/faults/fault-service.ts';
 import type { FaultService } from '../../shared/faults/fault-service.ts';
+import type { FunctionService } from '../../cluster/functions/function-service.ts';
 import { hostHandlers } from '../../cluster/hosts/host-handlers.ts';
 import { clientPart } from '../../cluster/nodes/client-trace.ts';
 import { loadHandlers } from '../../shared/load/load-handlers.ts';
@@ -96,6 +97,7 @@ export type PanelServices = {
   leases: LeaseHolder;
   docker(): Promise<ContainerEngine>;
   scenarios: ScenarioService;
+  functions: FunctionService;
 };
 
 export function panelHandlers(services: PanelServices): Handlers {
@@ -133,7 +135,12 @@ export function panelHandlers(services: PanelServices): Handlers {
     ...requestHandlers(services),
     ...nodeHandlers(services),
     ...terminalHandlers((node) => services.system().container(node)),
-    ...taskHandlers((which) => clusters.session.control(which), recordRequest),
+    ...taskHandlers(
+      (which) => clusters.session.control(which),
+      recordRequest,
+      () => clusters.session.pools.current,
+    ),
+    ...services.functions.handlers,
     ...recordHandlers(() => clusters.session.control('headnode'), recordRequest),
     ...weatherHandlers(weather.mirror, () => clusters.session.endpoints, recordRequest),
     'journal.follow': ({ afterSeq }, signal) => journal.follow(afterSeq, signal),

@@ -37,6 +37,7 @@ import { createLatencyService } from '../../shared/system/latency-service.ts';
 import { FaultService } from '../../shared/faults/fault-service.ts';
 import { createLeaseHolder } from '../../shared/faults/pause-lease.ts';
 import { exportCluster } from '../../cluster/export/export-cluster.ts';
+import { FunctionService } from '../../cluster/functions/function-service.ts';
 import { panelLoadRunner } from '../../shared/load/load-handlers.ts';
 import type { OpenSystem } from '../../shared/system/open-system.ts';
 import { panelHandlers, type PanelServices } from './panel-handlers.ts';
@@ -183,27 +184,41 @@ async function openServices(options: PanelOptions, home: Home, onEnd: (close: ()
   const { faults } = system;
   onEnd(() => faults.close());
   const scenarios = new ScenarioService(() => localClient(handlers, 'scenario'), scenarioProjects);
+  const functions = new FunctionService({
+    clusters,
+    home: home.folder,
+    isProjectOpen: () => projects.session !== null,
+  });
+  onEnd(() => functions.close());
   await projects.takeOver(previousPanel);
   isOpen = true;
-  /** Stops all activity before shutdown: scenarios, faults and load tests. */
-  const quiesce = async () => {
-    await scenarios.close();
-    // Ignore failures: a fault that cannot be healed ends with the cluster, or at the latest when its lease expires.
-    if (faults.list().length > 0) await Promise.race([faults.heal('all'), delay(HEAL_WAIT_MS)]).catch(() => undefined);
-    await loads.close();
-  };
   const services = { ...shared, ...system, projects, store, exportFiles, loads, docker, weather, latency, scenarios };
   const handlers: Handlers = panelHandlers({
     ...services,
     host: { host: options.host, version: manifest.version, platform: process.platform, dataFolder: home.folder },
     desktop: options,
+    functions,
     demo,
     tourRecords,
     doctor: doctor.examine,
     kubernetes: kubernetesHandlers(home.folder, () => Array.fromAsync(runKubernetesDoctor(home.folder, {}))),
     preflight: () => runPreflight(() => engineFor('auto')),
   });
-  return { clusters, projects, quiesce, handlers };
+  return { clusters, projects, handlers, quiesce: () => stopActivity({ ...services, functions }) };
+}
+
+/** Stops all activity before shutdown. */
+async function stopActivity({
+  scenarios,
+  functions,
+  faults,
+  loads,
+}: Pick<PanelServices, 'scenarios' | 'functions' | 'faults' | 'loads'>): Promise<void> {
+  await scenarios.close();
+  await functions.close();
+  // Ignore failures: a fault that cannot be healed ends with the cluster, or at the latest when its lease expires.
+  if (faults.list().length > 0) await Promise.race([faults.heal('all'), delay(HEAL_WAIT_MS)]).catch(() => undefined);
+  await loads.close();
 }
 
 /** Creates the fault services, and `system`, which returns the open project or else the built-in cluster. */

@@ -61,14 +61,21 @@ export function readClusterOptions(args: readonly string[]): ClusterOptions {
   }
 }
 
-export function withClusterOptions(command: Command): Command {
+export function withEngineOptions(command: Command): Command {
   command.addOption(
     new Option('--engine <name>', 'runtime for the nodes (auto: docker if available, otherwise process)')
       .choices(ENGINES)
       .default('auto'),
   );
-  return withKubernetesFlags(command)
-    .option('--workers <n>', 'number of workers', wholeNumber(0, WORKERS_MAX), DEFAULT_NODES.workers)
+  return withKubernetesFlags(command);
+}
+
+const workersOption = (): Option =>
+  new Option('--workers <n>', 'number of workers').argParser(wholeNumber(0, WORKERS_MAX));
+
+export function withClusterOptions(command: Command, workers = workersOption()): Command {
+  return withEngineOptions(command)
+    .addOption(workers.default(DEFAULT_NODES.workers))
     .option('--datanodes <n>', 'number of datanodes', wholeNumber(0, DATANODES_MAX), DEFAULT_NODES.datanodes)
     .option(
       '--course-ports <names>',

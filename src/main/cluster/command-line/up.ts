@@ -2,10 +2,14 @@
  * The `up` and `serve` commands, which run a panel in this process and start a cluster in it. Both take a `report`
  * callback, which tells the user about clusters that were stopped with their data kept.
  */
-import type { Command } from 'commander';
+import { Option, type Command } from 'commander';
 import { clusterOptionsOf, restoreKeptSize, withClusterOptions } from './cluster-options.ts';
 import { OrreryError } from '#protocol/errors.ts';
 import type { ClusterOptions } from '#contract/contract.ts';
+import type { FunctionRequest, PoolSize } from '#contract/function-schema.ts';
+import { WORKERS_MAX } from '#contract/names.ts';
+import { parsePoolSize, withFunctionOptions, type FunctionFlags } from './function-options.ts';
+import { loadFunction, reportSaves, servedFunctionOf } from './served-function.ts';
 import { newLink, pageOfRunningPanel, writeLinkFile } from '../../shared/bridge/links.ts';
 import { sizeForMachine } from './cluster-options.ts';
 import {
@@ -28,18 +32,26 @@ import { reportingKept } from './kept.ts';
 import type { RunAction, CommandPorts } from '../../shared/command-line/ports.ts';
 import { wholeNumber } from '../../shared/command-line/whole-number.ts';
 
+type UpFlags = Omit<ClusterOptions, 'workers'> &
+  FunctionFlags & { workers: number | PoolSize; json?: true; function?: string };
+
 export function addClusterCommands(program: Command, act: RunAction): void {
-  withClusterOptions(program.command('up'))
+  const workers = new Option('--workers <n>', 'number of workers, or with --function a range such as 1..8');
+  workers.argParser((text) => (text.includes('..') ? parsePoolSize(text) : wholeNumber(0, WORKERS_MAX)(text)));
+  const upCommand = withClusterOptions(program.command('up'), workers)
     .description('start a cluster and run it until Ctrl-C, then remove it (a named cluster keeps its volumes)')
     .option('--json', 'print the ready cluster as JSON')
-    .action((options: ClusterOptions & { json?: true }, command: Command) =>
-      act(async (ports) => {
-        const cluster = restoreKeptSize(ports.home, clusterOptionsOf(options), command);
-        return reportingKept(ports, (report) =>
-          up(ports, { ...cluster, disposable: 'on-exit' }, { ...options, report }),
-        );
-      }),
-    );
+    .option('--function <file>', 'keep your function loaded in the workers, and replace them when it is saved');
+  withFunctionOptions(upCommand).action((flags: UpFlags, command: Command) =>
+    act(async (ports) => {
+      const { workers: size } = flags;
+      const options = { ...flags, workers: typeof size === 'number' ? size : size.min };
+      const cluster = restoreKeptSize(ports.home, clusterOptionsOf(options), command);
+      const served = servedFunctionOf(flags, typeof size === 'number' ? cluster.workers : size);
+      const start = { ...cluster, disposable: 'on-exit' as const, ...(served !== null && { workers: 0 }) };
+      return reportingKept(ports, (report) => up(ports, start, { ...flags, served, report }));
+    }),
+  );
   withClusterOptions(program.command('serve'))
     .description(
       'start a cluster and serve the window to a browser; prints the link. Data is kept on exit, and resumed',
@@ -58,7 +70,11 @@ export function addClusterCommands(program: Command, act: RunAction): void {
 const CONFLICT_CODES: ReadonlySet<string> = new Set(['cluster-running', 'project-open']);
 
 /** `up`: runs a cluster for the lifetime of this command. Prints one line on stdout when it is ready. */
-function up(ports: CommandPorts, cluster: ClusterOptions, options: { json?: true; report(): void }): Promise<ExitCode> {
+function up(
+  ports: CommandPorts,
+  cluster: ClusterOptions,
+  options: { json?: true; served: FunctionRequest | null; report(): void },
+): Promise<ExitCode> {
   return hostPanel(ports, async (hosted) => {
     ports.stderr(`window: ${hosted.host.newLink()}\n`);
     await startCluster(ports, hosted, cluster).catch(async (error: unknown) => {
@@ -72,8 +88,10 @@ function up(ports: CommandPorts, cluster: ClusterOptions, options: { json?: true
       await startCluster(ports, hosted, cluster);
     });
     options.report();
+    if (options.served !== null) await loadFunction(ports, hosted, options.served);
     const snapshot = await hosted.client.call('cluster.picture', undefined);
     ports.stdout(`${options.json ? JSON.stringify(reportCluster(snapshot)) : describeCluster(snapshot)}\n`);
+    if (options.served !== null) reportSaves(ports, hosted).catch(() => undefined);
     await untilStopped(ports, hosted);
     ports.stderr('the cluster was stopped\n');
   });

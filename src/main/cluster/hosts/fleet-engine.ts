@@ -58,6 +58,7 @@ export class FleetEngine implements ContainerEngine {
   readonly taps?: TapHost;
   readonly storeClients?: NonNullable<ContainerEngine['storeClients']>;
   readonly time?: EngineTime;
+  readonly prepareFunction?: NonNullable<ContainerEngine['prepareFunction']>;
   /** The engine on the panel's own machine. */
   readonly #home: ContainerEngine;
   /** Cluster removals to complete when an unreachable host recovers. */
@@ -67,8 +68,8 @@ export class FleetEngine implements ContainerEngine {
     this.#home = home;
     this.kind = home.kind;
     this.hosts = hosts;
-    const { environment, projects, terminals, taps, storeClients, helpers, time } = home;
-    Object.assign(this, { environment, projects, terminals, taps, storeClients, helpers, time });
+    const { environment, projects, terminals, taps, storeClients, helpers, time, prepareFunction } = home;
+    Object.assign(this, { environment, projects, terminals, taps, storeClients, helpers, time, prepareFunction });
     hosts.onBack = (host) => this.#completeRemovals(host);
   }
 

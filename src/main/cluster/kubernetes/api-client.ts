@@ -10,7 +10,7 @@ import { messageOf, OrreryError } from '#protocol/errors.ts';
 import type { KubernetesChoice, KubernetesTarget } from '#contract/kubernetes-schema.ts';
 import type { KubeContext } from '#core/cluster/kubernetes/local-cluster.ts';
 import { EngineTime } from '../../shared/engine/engine-time.ts';
-import { LineSplitter, parseJsonLine } from '../../shared/engine/line-splitter.ts';
+import { LineSplitter, parseJsonLine } from '#containers/shared/line-splitter.ts';
 import { selectContext, type SelectedContext } from './kubeconfig.ts';
 
 const REQUEST_LIMIT_MS = 30_000;

@@ -10,6 +10,7 @@ import { localCluster } from '#core/cluster/kubernetes/local-cluster.ts';
 import { KeyedMutex, Semaphore, settleAll } from '../../shared/engine/concurrency.ts';
 import type * as Port from '../../shared/engine/engine.ts';
 import { checkNode, checkPort, containerName, LABEL_PREFIX, labelKeys } from '../../shared/engine/engine-names.ts';
+import type { BuildWatch, FunctionImage, FunctionRecipe } from '../../shared/engine/function-image.ts';
 import type { EngineTime } from '../../shared/engine/engine-time.ts';
 import { ApiClient } from './api-client.ts';
 import { clusterInfo } from './cluster-info.ts';
@@ -56,6 +57,8 @@ export class KubernetesEngine implements Port.ContainerEngine {
   readonly #mutex = new KeyedMutex();
   readonly #statsStarts = new Semaphore(STATS_STARTS_MAX);
   #image: Promise<NodeImage> | null = null;
+  /** The names in the cluster of the functions' images, by their names in Docker. */
+  readonly #delivered = new Map<string, string>();
 
   /** Sends no request. Throws `no-kubeconfig`, `unknown-context`, `context-not-named`. */
   constructor(options: KubernetesEngineOptions) {
@@ -85,10 +88,7 @@ export class KubernetesEngine implements Port.ContainerEngine {
     const image = this.#withDocker(async (docker) => {
       const built = await docker.prepare((progress) => progress.step !== 'ready' && onProgress(progress));
       onProgress({ step: 'copy', done: 0, total: null });
-      const { context, closed: signal } = this.#api;
-      const { environment } = docker;
-      const registry = this.target.registry ?? null;
-      const name = await deliverImage({ image: built ?? '', context, registry, environment, signal });
+      const name = await this.#deliver(built ?? '', docker);
       onProgress({ step: 'ready', done: 1, total: 1 });
       return { name, architecture: (await docker.info()).architecture };
     });
@@ -98,6 +98,22 @@ export class KubernetesEngine implements Port.ContainerEngine {
       if (this.#image === image) this.#image = null;
     });
     return image;
+  }
+
+  readonly prepareFunction = (recipe: FunctionRecipe, watch: BuildWatch): Promise<FunctionImage> =>
+    this.#withDocker(async (docker) => {
+      const built = await docker.prepareFunction?.(recipe, watch);
+      if (built === undefined) throw new OrreryError('image-build-failed', { reason: 'it needs Docker' });
+      if (built.name === null) return built;
+      // Every save of a function prepares its image again.
+      const name = this.#delivered.get(built.name) ?? (await this.#deliver(built.name, docker));
+      this.#delivered.set(built.name, name);
+      return { ...built, name };
+    });
+
+  #deliver(image: string, { environment }: Port.ContainerEngine): Promise<string> {
+    const { context, closed: signal } = this.#api;
+    return deliverImage({ image, context, registry: this.target.registry ?? null, environment, signal });
   }
 
   image(): Promise<Port.ImageState | null> {

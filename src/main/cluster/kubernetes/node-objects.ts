@@ -3,7 +3,7 @@ import { hash } from 'node:crypto';
 import { claimSpec, podSpec, serviceSpec } from '#core/cluster/kubernetes/pod.ts';
 import type { ClusterRef, NodeSpec } from '../../shared/engine/engine.ts';
 import { clusterLabels, containerName, nodeLabels, type LabelKeys } from '../../shared/engine/engine-names.ts';
-import { ARCHITECTURE_LABEL } from './pod-state.ts';
+import { ARCHITECTURE_LABEL, NODE_COMMAND } from './pod-state.ts';
 
 /** The nodes that others call by name. Workers and datanodes announce the address of their pod. */
 export const SERVED_ROLES = ['master', 'headnode'] as const;
@@ -45,10 +45,24 @@ export function podOf(spec: NodeSpec, image: NodeImage, keys: LabelKeys) {
   const peers = { [keys.cluster]: cluster, [keys.role]: role };
   const service = SERVED_ROLES.some((served) => served === role) ? name : undefined;
   const pod = {
-    ...podSpec({ role, image: image.name, limits, env, peers, service, claim: name, supervisor: 'orrery' }),
+    ...podSpec({
+      role,
+      image: spec.function?.name ?? image.name,
+      limits,
+      env,
+      peers,
+      service,
+      claim: name,
+      supervisor: 'orrery',
+    }),
     // In a cluster with several architectures, only some machines can run the image.
     ...(image.architecture !== undefined && { nodeSelector: { [ARCHITECTURE_LABEL]: image.architecture } }),
   };
-  const annotations = { [keys.spec]: hash('sha256', JSON.stringify([spec.run, pod])) };
+  // A function's files need a /tmp on disk.
+  if (spec.function !== undefined) Object.assign(pod, { volumes: [{ name: 'tmp', emptyDir: {} }] });
+  const annotations: Record<string, string> = {
+    [keys.spec]: hash('sha256', JSON.stringify([spec.run, pod])),
+    ...(spec.function !== undefined && { [NODE_COMMAND]: spec.function.node.join(' ') }),
+  };
   return { metadata: { name, labels: nodeLabels(keys, spec), annotations }, spec: pod };
 }

@@ -3,33 +3,37 @@ import type { V1Status } from '@kubernetes/client-node';
 import { OrreryError } from '#protocol/errors.ts';
 import type { NodeStats } from '../../shared/engine/engine.ts';
 import { EventQueue } from '../../shared/engine/event-queue.ts';
-import { LineSplitter, parseJsonLine } from '../../shared/engine/line-splitter.ts';
+import { LineSplitter, parseJsonLine } from '#containers/shared/line-splitter.ts';
 import type { ApiClient } from './api-client.ts';
 import type { Pod } from './pod-state.ts';
 
 const SIGNAL_LIMIT_MS = 30_000;
 const CHANNELS = { stdout: 1, status: 3 };
 
-/** The image has no program but Node. The node's process is the one whose first argument is its role. */
+/** The image has no program but Node. The node's process is the one whose last argument is its role. */
 const FIND_PROCESS = `
 const fs = process.getBuiltinModule('fs');
 const [role, ...signals] = process.argv.slice(1);
 const read = (pid, file) => { try { return fs.readFileSync('/proc/' + pid + '/' + file, 'utf8'); } catch { return ''; } };
-const pid = fs.readdirSync('/proc').find((entry) => read(entry, 'cmdline').split('\\0')[1] === role);
+const argsOf = (entry) => read(entry, 'cmdline').split('\\0');
+const pid = fs.readdirSync('/proc').find((entry) => argsOf(entry).at(-2) === role && !argsOf(entry).includes('-e'));
 if (pid === undefined) process.exit(1);`;
 const SEND_SIGNALS = `${FIND_PROCESS}
 for (const signal of signals) process.kill(Number(pid), signal);`;
 /**
- * Reads /proc, because the control group would include this script. Fields 14 and 15 of `stat` are CPU time in units of
- * 10 ms. Kubernetes does not end a command whose client has left, but it closes stdin.
+ * Reads /proc, because the control group would include this script. Fields 14 to 17 of `stat` are CPU time in units of
+ * 10 ms, with that of ended children. Kubernetes does not end a command whose client has left, but it closes stdin.
  */
 const REPORT_USAGE = `${FIND_PROCESS}
 process.stdin.on('end', () => process.exit(0)).resume();
-const cpuMs = () => read(pid, 'stat').split(') ')[1].split(' ').slice(11, 13).reduce((sum, ticks) => sum + ticks * 10, 0);
+const treeOf = (id) => [id, ...read(id, 'task/' + id + '/children').split(' ').filter(Boolean).flatMap(treeOf)];
+const total = (measure) => treeOf(pid).flatMap(measure).reduce((sum, value) => sum + Number(value), 0);
+const cpuMs = () => 10 * total((id) => read(id, 'stat').split(') ').pop().split(' ').slice(11, 15));
 let before = [cpuMs(), performance.now()];
 setInterval(() => {
   const now = [cpuMs(), performance.now()];
-  const memoryBytes = /RssAnon:\\s*(\\d+)/.exec(read(pid, 'status'))[1] * 1024;
+  if (read(pid, 'stat') === '') process.exit(1);
+  const memoryBytes = 1024 * total((id) => /RssAnon:\\s*(\\d+)/.exec(read(id, 'status'))?.[1] ?? 0);
   console.log(JSON.stringify({ cpuShare: (now[0] - before[0]) / (now[1] - before[1]), memoryBytes }));
   before = now;
 }, 1000);`;
@@ -52,7 +56,7 @@ export async function* podStats(api: ApiClient, pod: Pod, signal: AbortSignal): 
 async function* runScript(api: ApiClient, pod: Pod, script: string[], signal: AbortSignal): AsyncGenerator<string> {
   const output = new EventQueue<string>();
   const splitter = new LineSplitter();
-  const command = ['/usr/local/bin/node', '--v8-pool-size=1', '-e', ...script];
+  const command = [...pod.nodeCommand, '--v8-pool-size=1', '-e', ...script];
   const query = { container: pod.node.role, command, stdin: true, stdout: true };
   let result: V1Status | null = null;
   const socket = await api.channel(`pods/${pod.name}/exec`, query, (opening) => {

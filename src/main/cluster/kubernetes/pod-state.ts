@@ -4,10 +4,13 @@ import { OrreryError } from '#protocol/errors.ts';
 import { ROLES } from '#protocol/roles.ts';
 import { UNKNOWN_EXIT_CODE } from '#core/shared/state/exit-cause.ts';
 import type { EngineEvent, EngineNode } from '../../shared/engine/engine.ts';
+import { IMAGE_NODE } from '../../shared/engine/function-image.ts';
 import { nodeOfLabels, refOf, type LabelKeys } from '../../shared/engine/engine-names.ts';
 
 /** Kubernetes does not know that a process is stopped, so an annotation records it. */
 export const PAUSED = 'dev.orrery.paused';
+/** How Node is started in the image of a user's function. */
+export const NODE_COMMAND = 'dev.orrery.node-command';
 export const ARCHITECTURE_LABEL = 'kubernetes.io/arch';
 
 export type Pod = {
@@ -16,6 +19,7 @@ export type Pod = {
   /** `startedAtMs` is in the cluster's time. */
   node: EngineNode;
   specHash: string | undefined;
+  nodeCommand: string[];
   isDeleting: boolean;
   /** Whether its machine has stopped reporting, so that `node` is only the last known state. */
   isLost: boolean;
@@ -50,7 +54,17 @@ export function readPod(pod: V1Pod, keys: LabelKeys): Pod | null {
     conditionOf(pod, 'Ready')?.status === 'False' &&
     conditionOf(pod, 'ContainersReady')?.status === 'True';
   const isDeleting = deletionTimestamp !== undefined;
-  return { name, uid, node, specHash: annotations?.[keys.spec], isDeleting, isLost, problem: problemOf(pod, name) };
+  const nodeCommand = annotations?.[NODE_COMMAND]?.split(' ') ?? IMAGE_NODE;
+  return {
+    name,
+    uid,
+    node,
+    specHash: annotations?.[keys.spec],
+    nodeCommand,
+    isDeleting,
+    isLost,
+    problem: problemOf(pod, name),
+  };
 }
 
 export const isUp = (pod: Pod | undefined): boolean => pod?.node.state === 'running' || pod?.node.state === 'paused';

@@ -8,7 +8,7 @@ import { pause } from '../../shared/engine/concurrency.ts';
 import type { EngineEvent } from '../../shared/engine/engine.ts';
 import type { LabelKeys } from '../../shared/engine/engine-names.ts';
 import { EventHub } from '../../shared/engine/event-queue.ts';
-import { parseJsonLine } from '../../shared/engine/line-splitter.ts';
+import { parseJsonLine } from '#containers/shared/line-splitter.ts';
 import type { ApiClient } from './api-client.ts';
 import { selectorOf } from './cluster-objects.ts';
 import { eventsBetween, readPod, type Pod } from './pod-state.ts';

@@ -7,7 +7,7 @@ import { faultResponse, faultCommandMs, type FaultResponse, type NodeFaultComman
 import { SAMPLE_INTERVAL_MS, type StreamLine } from '#protocol/stream.ts';
 import { STREAM_VERSION } from '#containers/cluster/protocol/version.ts';
 import type { Monitor } from '#core/shared/state/node-names.ts';
-import { LineSplitter } from '../../shared/engine/line-splitter.ts';
+import { LineSplitter } from '#containers/shared/line-splitter.ts';
 import { postJson, type ControlEndpoint } from '../../shared/system/node-http.ts';
 
 /** Maximum length of a stream line. Large, because a whole cluster snapshot arrives as one line. */

@@ -1,5 +1,7 @@
 /** Contract handlers for tasks and monitor settings of the running cluster. */
-import type { BatchResponse, TaskView } from '#protocol/tasks.ts';
+import type { AutoscalerSnapshot } from '#protocol/autoscaler.ts';
+import type { BatchResponse, BatchView, TaskView } from '#protocol/tasks.ts';
+import { RUN_TENANT } from '#protocol/functions.ts';
 import { OrreryError } from '#protocol/errors.ts';
 import type { HandlersOf } from '#contract/contract.ts';
 import type { Monitor } from '#core/shared/state/node-names.ts';
@@ -10,10 +12,14 @@ import { sendUserRequest, WorkFailed, type UserRequestResult, type RecordRequest
 /** How long the master waits for a task's result before responding. */
 const CALCULATE_WAIT_S = 10;
 
-/** `monitor` returns the current endpoint for each request, and throws `no-cluster` if no cluster is running. */
+/**
+ * `monitor` returns the current endpoint for each request, and throws `no-cluster` if no cluster is running. An
+ * autoscaler that is turned on gets the pool of `currentFunction`.
+ */
 export function taskHandlers(
   monitor: (which: Monitor) => ControlEndpoint,
   recordRequest: RecordRequest,
+  currentFunction: () => string | undefined = () => undefined,
 ): HandlersOf<'tasks' | 'autoscaler' | 'detector' | 'balancer' | 'orders' | 'lines'> {
   const read = async <Answer>(path: string) => getJson<Answer>(monitor('master').base, path);
   const write = async <Answer>(path: string, body: unknown) =>
@@ -42,13 +48,17 @@ export function taskHandlers(
     },
     'tasks.attempts': ({ id }) => read(`/tasks/${encodeURIComponent(id)}/attempts`),
     'tasks.redrive': (which) => write('/tasks/redrive', which),
-    'tasks.batches': ({ limit }) => read(`/batches?limit=${limit}`),
+    'tasks.batches': async ({ limit }) =>
+      (await read<BatchView[]>(`/batches?limit=${limit}`)).filter(({ tenant }) => tenant !== RUN_TENANT),
     async 'tasks.submit-batch'({ id, name, kind, payloads }) {
       const tasks = payloads.map((payload) => ({ kind, payload }));
       const body = { batch_id: id, tasks, ...(name === null ? {} : { name }) };
       return (await write<BatchResponse>('/tasks/batch', body)).batch;
     },
-    'autoscaler.set': (change) => set('autoscaler', change),
+    'autoscaler.set': async (change) => {
+      const isTurnedOn = change.enabled === true && !(await set<AutoscalerSnapshot>('autoscaler', {})).settings.enabled;
+      return set('autoscaler', isTurnedOn ? { function: currentFunction() ?? null, ...change } : change);
+    },
     'detector.set': ({ monitor: which, ...change }) => set('detector', change, which),
     'balancer.set': (change) => set('balancer', change),
     'orders.set': (change) => set('orders', change),

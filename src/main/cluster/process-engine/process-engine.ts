@@ -246,7 +246,8 @@ export class ProcessEngine implements ContainerEngine {
           this.#hub.publish({ ...refOf(record), type: 'removed', atMs: Date.now() });
         }
       }
-      if (!keepVolume) await this.#registry.removeVolume(node);
+      // A worker's folder is only scratch space.
+      if (!keepVolume || node.role === 'worker') await this.#registry.removeVolume(node);
     });
   }
 

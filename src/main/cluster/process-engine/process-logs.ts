@@ -1,7 +1,7 @@
 /** Reads, follows and rotates the log files of nodes that run as processes. */
 import { copyFile, open, readFile, stat, truncate } from 'node:fs/promises';
 import type { LogLine, LogOptions } from '../../shared/engine/engine.ts';
-import { LineSplitter } from '../../shared/engine/line-splitter.ts';
+import { LineSplitter } from '#containers/shared/line-splitter.ts';
 import { pause } from '../../shared/engine/concurrency.ts';
 
 /** Size at which a log file is rotated to `.1`. A node therefore keeps up to about twice this much per stream. */

@@ -21,15 +21,24 @@ export async function usageOf({ pid, controlPipe }: Identity, signal: AbortSigna
   }
 }
 
+/** Includes the children, which hold a worker's function. */
 function linuxUsage(pid: number): ProcessUsage {
   const fields = linuxStat(pid);
   const status = readFileSync(`/proc/${pid}/status`, 'utf8');
   const anonymousKb = Number(/^RssAnon:\s+(\d+)/m.exec(status)?.[1] ?? 0);
-  return {
-    // Fields 11 and 12 are utime and stime, in ticks.
-    cpuMs: (Number(fields[11]) + Number(fields[12])) * MS_PER_TICK,
-    memoryBytes: anonymousKb * 1024,
-  };
+  // Fields 11 to 14 are the user and system time of the process and of its ended children, in ticks.
+  const cpuMs = fields.slice(11, 15).reduce((sum, ticks) => sum + Number(ticks) * MS_PER_TICK, 0);
+  const usage = { cpuMs, memoryBytes: anonymousKb * 1024 };
+  try {
+    for (const child of readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').match(/\d+/g) ?? []) {
+      const part = linuxUsage(Number(child));
+      usage.cpuMs += part.cpuMs;
+      usage.memoryBytes += part.memoryBytes;
+    }
+  } catch {
+    // A child has just exited, or the kernel does not list children.
+  }
+  return usage;
 }
 
 async function posixUsage(pid: number): Promise<ProcessUsage | null> {

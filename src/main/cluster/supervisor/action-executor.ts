@@ -14,6 +14,7 @@ import { hostFor } from '#core/cluster/reconcile/placement.ts';
 import type { Action } from '#core/cluster/reconcile/plan.ts';
 import { lastLines } from '../../shared/engine/last-lines.ts';
 import { Semaphore } from '../../shared/engine/concurrency.ts';
+import type { Pools } from '../functions/pool/pools.ts';
 import type { MonitorClient } from '../nodes/monitor-client.ts';
 import { nodeSpec } from './node-spec.ts';
 import { isSoonFree } from './port-pool.ts';
@@ -30,6 +31,7 @@ const PREVIOUS_PORT_WAIT_MS = 10_000;
 const LINES_SHOWN = 5;
 
 export type ActionExecutorOptions = Pick<SessionOptions, 'state' | 'journal' | 'engine' | 'clock' | 'settings'> & {
+  pools: Pools;
   monitor(monitor: Monitor): MonitorClient;
   /** Gives the master or headnode a new host port. Called when another program has taken its published port. */
   reassignPort(monitor: Monitor): Promise<void>;
@@ -162,15 +164,18 @@ export class ActionExecutor {
   /** Replaces a worker that was lost with its host: adds a new worker to the desired state and removes the old one. */
   #replace(node: string): void {
     const { state, journal } = this.#options;
-    const { desired, nodes } = withSpawned(state.desired, 'worker', 1);
-    for (const next of nodes) journal.record({ type: 'node-wanted', node: next, role: 'worker', by: 'supervisor' });
+    const pool = desiredNode(state.desired, node)?.function;
+    const { desired, nodes } = withSpawned(state.desired, 'worker', 1, undefined, pool);
+    const held = pool === undefined ? {} : { function: pool };
+    for (const next of nodes)
+      journal.record({ type: 'node-wanted', node: next, role: 'worker', by: 'supervisor', ...held });
     journal.record({ type: 'node-remove-asked', node, by: 'supervisor' });
     state.setDesired(withIntent(desired, node, 'removed'));
   }
 
   async #launchOnce(node: string, role: Role): Promise<void> {
-    const { state, engine, settings } = this.#options;
-    await engine.launch(await nodeSpec(engine, state.file, state.ref(node, role), settings));
+    const { state, engine, settings, pools } = this.#options;
+    await engine.launch(await pools.equip(await nodeSpec(engine, state.file, state.ref(node, role), settings)));
   }
 
   /**

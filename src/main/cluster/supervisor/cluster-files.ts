@@ -25,6 +25,7 @@ const desired = z.object({
       host: z.string().optional(),
       /** Whether the node may run only on `host`. */
       isPinned: z.boolean().optional(),
+      function: z.string().optional(),
     }),
   ),
   /** The number in the name of the next node of each role. */

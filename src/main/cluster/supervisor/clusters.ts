@@ -9,6 +9,7 @@ import { OrreryError, toOrreryError } from '#protocol/errors.ts';
 import type { ClusterOptions, ProgressState } from '#contract/contract.ts';
 import type { ClusterSnapshot } from '#core/shared/state/cluster-snapshot.ts';
 import { mayClusterStillRun, missingEvents } from '#core/cluster/reconcile/adoption.ts';
+import { hasHeadnode } from '#core/cluster/reconcile/desired.ts';
 import type { Actor } from '#core/shared/state/journal.ts';
 import type { PlanTimings } from '#core/cluster/reconcile/plan.ts';
 import type { ContainerEngine } from '../../shared/engine/engine.ts';
@@ -28,6 +29,7 @@ import {
   newFile,
   reportLostVolumes,
   startingEvent,
+  type StartOptions,
 } from './new-cluster.ts';
 import type { NodeSettings } from './node-spec.ts';
 import type { PanelClock } from '../../shared/panel-clock.ts';
@@ -97,6 +99,17 @@ export class Clusters {
     return this.#session;
   }
 
+  /** Waits for a start or a stop in progress. Resolves with the session of the running cluster, if any. */
+  async settled(): Promise<ClusterSession | null> {
+    await Promise.allSettled([this.#starting?.done, this.#stopping]);
+    return this.#session?.state.stopping === false ? this.#session : null;
+  }
+
+  /** The engine on which a cluster with these options would start. */
+  engineFor(options: ClusterOptions, keptFile?: ClusterFile): Promise<ContainerEngine> {
+    return this.#options.engineFor(chooseEngine(options, keptFile, this.#firstChoice ?? 'auto'));
+  }
+
   /** File of the running cluster; null when there is none. */
   get file(): ClusterFile | null {
     return this.#session?.state.file ?? null;
@@ -107,7 +120,7 @@ export class Clusters {
    * and rejects. If a cluster was just adopted from a crashed panel and matches `options`, returns that cluster
    * instead.
    */
-  async start(options: ClusterOptions, actor: Actor): Promise<{ cluster: string }> {
+  async start(options: StartOptions, actor: Actor): Promise<{ cluster: string }> {
     const adopted = this.#adopted;
     this.#adopted = null;
     const isAdoptedRunning = adopted !== null && adopted === this.#session;
@@ -195,12 +208,12 @@ export class Clusters {
     this.#session = null;
   }
 
-  async #start(options: ClusterOptions, actor: Actor, starting: { cancelled: boolean }): Promise<{ cluster: string }> {
+  async #start(options: StartOptions, actor: Actor, starting: { cancelled: boolean }): Promise<{ cluster: string }> {
     const { journal, files, ports } = this.#options;
     this.progress.set({ step: 'engine', done: 0, total: null });
     const keptFile = options.name === null ? undefined : files.all().find((file) => file.name === options.name);
-    this.#firstChoice ??= options.engine === 'kubernetes' ? 'auto' : options.engine;
-    const engine = await this.#options.engineFor(chooseEngine(options, keptFile, this.#firstChoice));
+    if (!options.isMasterOnly) this.#firstChoice ??= options.engine === 'kubernetes' ? 'auto' : options.engine;
+    const engine = await this.engineFor(options, keptFile);
     const { target } = engine;
     const text = target && `using context ${target.context}, namespace ${target.namespace}`;
     if (text !== undefined) this.progress.set({ step: 'engine', done: 0, total: null, text });
@@ -318,8 +331,9 @@ export class Clusters {
     const isInJournal = (cluster === file.cluster && phase !== 'stopped') || mayClusterStillRun(journal.snapshot());
     const wasStopping = phase === 'stopping';
     const isAnotherAdopted = this.#session !== null;
-    // If the engine could not list the nodes, the cluster may be alive, so treat it as adoptable.
-    const isAdoptable = listed === null || (isAlive && isInJournal && !wasStopping);
+    // If the engine could not list the nodes, the cluster may be alive, so treat it as adoptable. The cluster of a
+    // run, which has no headnode, is of no use without that run.
+    const isAdoptable = listed === null || (isAlive && isInJournal && !wasStopping && hasHeadnode(file.desired));
     if (isAnotherAdopted || !isAdoptable) {
       // This cluster's nodes cannot be asked whether they hold data, so assume that they do if any volume exists.
       const hasVolumes = async () => (await engine.leftovers(file.cluster).catch(() => null))?.volumes !== 0;

@@ -4,13 +4,16 @@ import { isDeepStrictEqual } from 'node:util';
 import { OrreryError } from '#protocol/errors.ts';
 import type { ClusterOptions } from '#contract/contract.ts';
 import { courseHostPorts, courseHttpPort, type CoursePort } from '#core/cluster/course/course-ports.ts';
-import { initialDesired, resumed } from '#core/cluster/reconcile/desired.ts';
+import { initialDesired, masterOnly, resumed } from '#core/cluster/reconcile/desired.ts';
 import type { JournalBody } from '#core/shared/state/journal.ts';
 import type { ContainerEngine } from '../../shared/engine/engine.ts';
 import type { Journal } from '../../shared/store/journal.ts';
 import { withDefaults } from '../kubernetes/saved-choice.ts';
 import { engineOf, type ClusterFile, type EngineChoice } from './cluster-files.ts';
 import { checkCoursePorts, type PortPool } from './port-pool.ts';
+
+/** `isMasterOnly` is for a run, which adds the workers of its function. */
+export type StartOptions = ClusterOptions & { isMasterOnly?: true };
 
 /** The engine for a start. `auto` means that of the kept cluster, or else `fallback`. */
 export function chooseEngine(
@@ -29,7 +32,7 @@ export function chooseEngine(
  * `port-taken`, `ports-exhausted`.
  */
 export async function newFile(
-  options: ClusterOptions,
+  options: StartOptions,
   engine: ContainerEngine,
   keptFile: ClusterFile | undefined,
   ports: PortPool,
@@ -52,6 +55,7 @@ export async function newFile(
   // A course may require a fixed HTTP port for the master. In that case, give back the port just taken from the pool.
   const coursePort = courseHttpPort(coursePorts);
   if (coursePort !== null) ports.give(pooledPort);
+  const initial = options.isMasterOnly === true ? masterOnly() : initialDesired(counts);
   const file = {
     cluster: keptFile?.cluster ?? randomBytes(4).toString('hex'),
     run: randomUUID(),
@@ -67,7 +71,7 @@ export async function newFile(
     ...(options.disposable !== undefined && { disposable: options.disposable }),
     ...(storeExists && { storeExists }),
     coursePorts,
-    desired: keptFile === undefined ? initialDesired(counts) : resumed(keptFile.desired, counts),
+    desired: keptFile === undefined ? initial : resumed(keptFile.desired, counts),
   };
   return { title, file, volumes };
 }

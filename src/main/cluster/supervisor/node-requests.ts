@@ -9,6 +9,7 @@ import { isDown, type NodeSnapshot } from '#core/shared/state/cluster-snapshot.t
 import {
   afterExit,
   desiredNode,
+  hasHeadnode,
   validateNodeRequest,
   withSpawned,
   withHeldDown,
@@ -28,18 +29,38 @@ export type NodeRequestContext = { session: ClusterSession; journal: Journal; ac
 
 const isMonitor = ({ role }: NodeSnapshot): boolean => role === 'master' || role === 'headnode';
 
-/** Adds `count` nodes of a role. Returns their names without waiting for readiness. */
-export function spawnNodes({ session, journal, actor }: NodeRequestContext, { role, count, host }: SpawnInput) {
+/**
+ * Adds `count` nodes of a role. Workers get the function that was loaded last, if any. Returns their names without
+ * waiting for readiness.
+ */
+export function spawnNodes(context: NodeRequestContext, input: SpawnInput): string[] {
+  const { session } = context;
+  const { role, count, host } = input;
   requireEngine(session);
-  if (role === 'worker' && actor !== 'autoscaler' && session.autoscaler?.settings.enabled === true)
-    throw new OrreryError('autoscaler-on');
-  const { desired } = session.state;
-  const currentCount = desired.nodes.filter((node) => node.role === role).length;
-  if (currentCount + count > NODES_MAX[role]) throw new OrreryError('too-many-nodes', { limit: NODES_MAX[role] });
+  const pool = role === 'worker' ? session.pools.current : undefined;
+  if (role === 'worker' && session.isScaled(pool)) throw new OrreryError('autoscaler-on');
+  if (role === 'datanode' && !hasHeadnode(session.state.desired))
+    throw new OrreryError('conflict', { reason: 'This cluster was started for a run, and has no record store' });
+  requireRoom(session, role, count);
   if (host !== undefined) requireHost(session, host);
-  const next = withSpawned(desired, role, count, host);
+  return addNodes(context, input, pool);
+}
+
+export function requireRoom({ state }: ClusterSession, role: SpawnInput['role'], count: number): void {
+  const currentCount = state.desired.nodes.filter((node) => node.role === role).length;
+  if (currentCount + count > NODES_MAX[role]) throw new OrreryError('too-many-nodes', { limit: NODES_MAX[role] });
+}
+
+/** Adds nodes without any check. `pool` is the function of new workers. */
+export function addNodes(
+  { session, journal, actor }: NodeRequestContext,
+  { role, count, host }: SpawnInput,
+  pool?: string,
+): string[] {
+  const next = withSpawned(session.state.desired, role, count, host, pool);
   session.state.setDesired(next.desired);
-  for (const node of next.nodes) journal.record({ type: 'node-wanted', node, role, by: actor });
+  for (const node of next.nodes)
+    journal.record({ type: 'node-wanted', node, role, by: actor, ...(pool !== undefined && { function: pool }) });
   session.wake();
   return next.nodes;
 }
@@ -127,10 +148,14 @@ export function followAutoscaler(
   const { state } = session;
   const snapshot = journal.snapshot();
   if (state.stopping || state.engineLost || snapshot.phase !== 'running') return;
-  const { start, remove } = scalingPlan(autoscaler, state.desired, snapshot, nowMs);
+  const pool = autoscaler.settings.function;
+  if (pool !== undefined && !session.pools.has(pool)) return;
+  const { start, remove } = scalingPlan(autoscaler, state.desired, snapshot, nowMs, (node) =>
+    session.pools.isExtra(node),
+  );
   const context = { session, journal, actor: 'autoscaler' as const };
   for (const node of remove) beginRemoval(context, node);
-  if (start > 0) spawnNodes(context, { role: 'worker', count: start });
+  if (start > 0) addNodes(context, { role: 'worker', count: start }, pool);
 }
 
 function requireEngine(session: ClusterSession): void {

@@ -1,6 +1,7 @@
 /** Builds a node's launch spec: environment, published ports and resource limits. */
 import type { VariableName } from '#containers/cluster/protocol/config.ts';
 import { coursePublished } from '#core/cluster/course/course-ports.ts';
+import { hasHeadnode } from '#core/cluster/reconcile/desired.ts';
 import { minInSyncOf } from '#core/shared/state/node-limits.ts';
 import { NODE_LIMITS } from '#core/shared/state/node-limits.ts';
 import { HOME_HOST, type Monitor } from '#core/shared/state/node-names.ts';
@@ -43,7 +44,7 @@ export async function nodeSpec(
     env['ORRERY_MASTER'] = await engine.address(master, 'frames');
     Object.assign(env, proxyVariables(process.env));
   }
-  if (ref.role === 'master' || ref.role === 'datanode')
+  if ((ref.role === 'master' || ref.role === 'datanode') && hasHeadnode(desired))
     env['ORRERY_HEADNODE'] = await engine.address(headnode, 'frames');
   const spec: NodeSpec = { ...ref, env, limits: NODE_LIMITS[ref.role] };
   if (ref.role !== 'master' && ref.role !== 'headnode') return spec;

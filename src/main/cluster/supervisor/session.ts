@@ -3,11 +3,9 @@
  * observer, the planner and the action executor.
  */
 import { setTimeout as delay } from 'node:timers/promises';
-import { networkInterfaces } from 'node:os';
 import { isDeepStrictEqual } from 'node:util';
 import type { FaultResponse, NodeFaultCommand } from '#protocol/faults.ts';
 import { OrreryError } from '#protocol/errors.ts';
-import { ownAddresses } from '#protocol/own-addresses.ts';
 import type { AutoscalerSnapshot } from '#protocol/autoscaler.ts';
 import type { MonitorSample } from '#protocol/stream.ts';
 import { isComplete } from '#core/cluster/reconcile/adoption.ts';
@@ -18,11 +16,12 @@ import {
   coursePublished,
   type CoursePort,
 } from '#core/cluster/course/course-ports.ts';
-import { desiredNode } from '#core/cluster/reconcile/desired.ts';
+import { desiredNode, hasHeadnode } from '#core/cluster/reconcile/desired.ts';
 import type { JournalBody } from '#core/shared/state/journal.ts';
 import { monitorOf, type Monitor } from '#core/shared/state/node-names.ts';
 import { plan, type PlanTimings } from '#core/cluster/reconcile/plan.ts';
 import type { ContainerEngine, NodeRef } from '../../shared/engine/engine.ts';
+import { Pools } from '../functions/pool/pools.ts';
 import { MonitorClient } from '../nodes/monitor-client.ts';
 import { handleHostCall } from '../nodes/host-call.ts';
 import { postJson, type ControlEndpoint, type Endpoints } from '../../shared/system/node-http.ts';
@@ -31,6 +30,7 @@ import { followAutoscaler } from './node-requests.ts';
 import { createControlLoop } from './control-loop.ts';
 import type { ClusterState } from './cluster-state.ts';
 import { watchEngine } from './engine-watch.ts';
+import { HostAddresses } from './host-addresses.ts';
 import { inPanelTime } from './monitor-times.ts';
 import { publishedPorts, type NodeSettings } from './node-spec.ts';
 import { Observer } from './observer.ts';
@@ -62,12 +62,12 @@ export class ClusterSession {
   readonly state: ClusterState;
   readonly engine: ContainerEngine;
   readonly observer: Observer;
+  readonly pools: Pools;
   /** The autoscaler's state, as last reported by the master. */
   autoscaler: AutoscalerSnapshot | null = null;
   readonly #options: SessionOptions;
   #didLastSaveFail = false;
-  /** This machine's addresses, as last sent to the master; null if it may lack them. */
-  #sentAddresses: string[] | null = null;
+  readonly #addresses = new HostAddresses(() => this.control('master'));
   readonly #loop: ReturnType<typeof createControlLoop>;
   readonly #executor: ActionExecutor;
   readonly #watch: ReturnType<typeof watchEngine>;
@@ -83,6 +83,7 @@ export class ClusterSession {
     this.state = state;
     this.engine = engine;
     this.observer = new Observer(state, journal, clock);
+    this.pools = new Pools(this, journal);
     this.#externals = new ExternalJournal((body) => journal.record(body), clock.monotonicMs);
     this.#monitors = { master: this.#monitorClient('master'), headnode: this.#monitorClient('headnode') };
     const wake = () => this.#loop.wake();
@@ -92,6 +93,7 @@ export class ClusterSession {
     };
     this.#executor = new ActionExecutor({
       ...options,
+      pools: this.pools,
       monitor: (monitor) => this.#monitors[monitor],
       reassignPort: (monitor) => this.#assignNewPort(monitor),
       onEngineLost: onLost,
@@ -100,6 +102,7 @@ export class ClusterSession {
     });
     this.#loop = createControlLoop({
       plan: () => {
+        this.pools.reconcile();
         this.#noteClusterReady();
         const snapshot = journal.snapshot();
         if (state.file.storeExists !== true && snapshot.views.length > 0) state.change({ storeExists: true });
@@ -198,6 +201,11 @@ export class ClusterSession {
     );
   }
 
+  /** Whether the autoscaler sizes the pool of a function, or that of the workers without one. */
+  isScaled(pool: string | undefined): boolean {
+    return this.autoscaler?.settings.enabled === true && this.autoscaler.settings.function === pool;
+  }
+
   /** Schedules a reconciliation. */
   wake(): void {
     this.#loop.wake();
@@ -262,6 +270,7 @@ export class ClusterSession {
   }
 
   #disconnectMonitors(): void {
+    this.pools.close();
     for (const client of Object.values(this.#monitors)) client.disconnect('the panel has let go');
     this.#externals.flush();
   }
@@ -284,7 +293,7 @@ export class ClusterSession {
         observer.hostsSilent(silentHosts, mark, (host) => this.engine.hosts?.get(host).trouble ?? 'it is not ready');
         observer.engineList(nodes, mark, afterLoss);
         this.#followMonitors();
-        this.#sendAddresses();
+        if (this.#monitors.master.connected) this.#addresses.send();
         this.wake();
       },
       onLost,
@@ -316,8 +325,8 @@ export class ClusterSession {
           // repeated when the monitor reconnects.
           if (origins.length > 0)
             postJson(this.control(monitor), '/control/origins', { origins }).catch(() => undefined);
-          if (monitor === 'master') this.#sentAddresses = null;
-          this.#sendAddresses();
+          if (monitor === 'master') this.#addresses.resend();
+          if (monitor === 'master') this.pools.announce().catch(() => undefined);
           this.wake();
         },
         onLine: (rawLine) => {
@@ -336,19 +345,6 @@ export class ClusterSession {
           this.wake();
         },
       },
-    );
-  }
-
-  /**
-   * Sends this machine's IP addresses to the master; they change when a laptop switches networks. If the call fails,
-   * it is repeated after the next listing.
-   */
-  #sendAddresses(): void {
-    const addresses = ownAddresses(networkInterfaces());
-    if (!this.#monitors.master.connected || isDeepStrictEqual(addresses, this.#sentAddresses)) return;
-    this.#sentAddresses = addresses;
-    postJson(this.control('master'), '/control/host-addresses', { addresses }).catch(
-      () => (this.#sentAddresses = null),
     );
   }
 
@@ -377,11 +373,12 @@ export class ClusterSession {
     this.#monitors = { ...this.#monitors, [monitor]: this.#monitorClient(monitor) };
   }
 
-  /** Records `cluster-ready` once both monitors are connected and every desired node is up. */
+  /** Records `cluster-ready` once the monitors are connected and every desired node is up. */
   #noteClusterReady(): void {
     const { journal, clock } = this.#options;
     const { phase, nodes, monitors, startingSinceMs, engineLost } = journal.snapshot();
-    if (phase !== 'starting' || !monitors.master || !monitors.headnode || engineLost !== null) return;
+    const areConnected = monitors.master && (monitors.headnode || !hasHeadnode(this.state.desired));
+    if (phase !== 'starting' || !areConnected || engineLost !== null) return;
     if (!isComplete(this.state.desired, nodes)) return;
     journal.record({ type: 'cluster-ready', tookMs: clock.nowMs() - (startingSinceMs ?? clock.nowMs()) });
   }

@@ -27,6 +27,7 @@ const USAGE_ERRORS: ReadonlySet<ErrorCode> = new Set([
   'bad-usage',
   'bad-request',
   'bad-fault',
+  'function-refused',
   'bad-scenario',
   'project-ambiguous',
   'unknown-role',
@@ -35,7 +36,8 @@ const USAGE_ERRORS: ReadonlySet<ErrorCode> = new Set([
 /** Formats an error for stderr as `code: message — remedy`. */
 export function describeFailure(cause: unknown): string {
   const { code, error, todo } = toOrreryError(cause, 'the command line').toBody();
-  return `${code}: ${error.replace(/\.+$/, '')} — ${todo}`;
+  // A traceback has to stay as it is.
+  return error.includes('\n') ? `${code}: ${error}` : `${code}: ${error.replace(/\.+$/, '')} — ${todo}`;
 }
 
 /** Formats an error for stderr as `code: message — remedy`, from a code and a message instead of a thrown error. */

@@ -43,6 +43,8 @@ export type CommandPorts = {
   givesVerdict?: true;
   stdout(text: string): void;
   stderr(text: string): void;
+  /** Replaces the last line on stderr; an empty text clears it. Only a terminal can do that. */
+  status?: (text: string) => void;
   /** Calls `stop` on every SIGINT, SIGTERM or SIGHUP, instead of terminating the process. */
   onSignal(stop: (signal: 'SIGINT' | 'SIGTERM' | 'SIGHUP') => void): void;
 };

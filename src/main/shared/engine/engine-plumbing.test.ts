@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { checkName, containerName, labelKeys, nodeLabels, nodeOfLabels } from './engine-names.ts';
 import { EventQueue } from './event-queue.ts';
-import { LineSplitter } from './line-splitter.ts';
+import { LineSplitter } from '#containers/shared/line-splitter.ts';
 import { mergeByTime } from '../../cluster/process-engine/process-logs.ts';
 import { Semaphore, KeyedMutex } from './concurrency.ts';
 

@@ -17,6 +17,7 @@ import type { NodeLimits } from '#core/shared/state/node-limits.ts';
 import type { HostRequest, HostState, RemainingSwarmHost } from '#contract/inputs.ts';
 import type { KubernetesTarget } from '#contract/kubernetes-schema.ts';
 import type { MachineCheck } from '#core/shared/doctor/findings.ts';
+import type { BuildWatch, FunctionImage, FunctionRecipe } from './function-image.ts';
 import type { TapHost } from './tap-host.ts';
 
 export type EngineKind = 'docker' | 'kubernetes' | 'process' | 'fake';
@@ -38,6 +39,8 @@ export type NodeSpec = NodeRef & {
   /** Maps the node's ports to ports on the host's 127.0.0.1. Ports that are not listed are not published. */
   publish?: Partial<Record<PortName, number>>;
   limits: NodeLimits;
+  /** Set for a worker that holds a user's function. Its /tmp is then on disk, and has no size limit. */
+  function?: FunctionImage;
 };
 
 export type PublishedNode = NodeRef & Pick<NodeSpec, 'publish'>;
@@ -149,6 +152,8 @@ export interface ContainerEngine {
    * node programs, and resolves to null.
    */
   prepare(onProgress: (progress: PrepareProgress) => void): Promise<string | null>;
+  /** Builds the image for a user's function unless it exists. Absent on an engine without images. */
+  prepareFunction?: (recipe: FunctionRecipe, watch: BuildWatch) => Promise<FunctionImage>;
   /** The image that the next start would use; null if the engine uses no images. */
   image(): Promise<ImageState | null>;
   /** Creates the cluster's network before the first launch. Set `spansHosts` if nodes will run on several hosts. */

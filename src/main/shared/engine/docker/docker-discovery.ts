@@ -7,7 +7,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { z } from 'zod';
 import { sshCommand } from './docker-tunnel.ts';
-import { parseJsonLine } from '../line-splitter.ts';
+import { parseJsonLine } from '#containers/shared/line-splitter.ts';
 
 export type DockerTarget =
   | { socketPath: string }

@@ -39,6 +39,7 @@ export type ImageOptions = {
   cacheFolder: string;
 };
 
+type ImageKind = 'base' | 'roles' | 'function';
 type Report = (progress: PrepareProgress) => void;
 /**
  * Where the base image comes from, in order of preference: bundled with the release package, built offline from this
@@ -229,10 +230,11 @@ async function makePulledBase(options: ImageOptions, base: PulledBase, report: R
   const fallback = fallbackOf(base);
   const hasFallback = await exists(options, 'base', fallback.hash);
   try {
-    await pullBase(options, base.whyPulled, report);
-  } catch (error) {
+    await pullImage(options, BASE_PULLED, report);
+  } catch (cause) {
     if (hasFallback) return fallback;
-    throw error;
+    const reason = `${BASE_PULLED} could not be pulled (${messageOf(cause)}), and no base can be made here: ${base.whyPulled}`;
+    throw new OrreryError('image-build-failed', { reason }, { cause });
   }
   return buildBase(base).catch(() => (hasFallback ? fallback : buildBase(fallback)));
 }
@@ -246,21 +248,19 @@ async function importBase(options: ImageOptions, hash: string, tar: Readable, ta
   await followProgress(response, () => undefined);
 }
 
-async function pullBase({ client }: ImageOptions, whyPulled: string, report: Report): Promise<void> {
+/** Rejects with the reason as the message. */
+export async function pullImage({ client }: ImageOptions, image: string, report: Report): Promise<void> {
   const stall = new AbortController();
-  let timer = setTimeout(() => stall.abort(), PULL_STALL_MS);
+  const timer = setTimeout(() => stall.abort(), PULL_STALL_MS);
   const bytes = new PullBytes();
   try {
-    const response = await client.docker.pull(BASE_PULLED, { abortSignal: stall.signal });
+    const response = await client.docker.pull(image, { abortSignal: stall.signal });
     await followProgress(response, (line) => {
-      clearTimeout(timer);
-      timer = setTimeout(() => stall.abort(), PULL_STALL_MS);
+      timer.refresh();
       report({ step: 'pull', ...bytes.add(line) });
     });
   } catch (error) {
-    const failure = stall.signal.aborted ? `no progress for ${PULL_STALL_MS} ms` : messageOf(error);
-    const reason = `${BASE_PULLED} could not be pulled (${failure}), and no base can be made here: ${whyPulled}`;
-    throw new OrreryError('image-build-failed', { reason }, { cause: error });
+    throw stall.signal.aborted ? new Error(`no progress for ${PULL_STALL_MS} ms`) : error;
   } finally {
     clearTimeout(timer);
   }
@@ -280,7 +280,7 @@ async function buildRoles(options: ImageOptions, image: RolesImage, report: Repo
   });
 }
 
-function build(
+export function build(
   options: ImageOptions,
   entries: TarEntry[],
   settings: Docker.ImageBuildOptions,
@@ -290,15 +290,15 @@ function build(
   return call(docker.buildImage(tarOf(entries), { rm: true, forcerm: true, ...settings }), { limitMs: 120_000 });
 }
 
-function imageLabels(options: ImageOptions, kind: 'base' | 'roles', hash: string): Record<string, string> {
+export function imageLabels(options: ImageOptions, kind: ImageKind, hash: string): Record<string, string> {
   return { [`${options.labelPrefix}.image`]: kind, [`${options.labelPrefix}.hash`]: hash };
 }
 
-async function exists(options: ImageOptions, kind: 'base' | 'roles', hash: string): Promise<boolean> {
+export async function exists(options: ImageOptions, kind: ImageKind, hash: string): Promise<boolean> {
   return (await imagesOf(options, kind, hash)).length > 0;
 }
 
-async function imagesOf(options: ImageOptions, kind: 'base' | 'roles', hash: string): Promise<Docker.ImageInfo[]> {
+async function imagesOf(options: ImageOptions, kind: ImageKind, hash: string): Promise<Docker.ImageInfo[]> {
   const { docker, call } = options.client;
   // Filter by the hash label only, and check the other label below. Podman finds nothing with two label filters.
   const images = await call(docker.listImages({ filters: { label: [`${options.labelPrefix}.hash=${hash}`] } }));
@@ -317,5 +317,5 @@ function progressCounter(step: PrepareStep, total: number, report: Report): (byt
 }
 
 const baseTag = (options: ImageOptions, { hash }: Base): string => `${repositoryOf(options)}-base:${hash.slice(0, 12)}`;
-const repositoryOf = ({ labelPrefix }: ImageOptions): string => labelPrefix.replace(/^[^.]*\./, '');
+export const repositoryOf = ({ labelPrefix }: ImageOptions): string => labelPrefix.replace(/^[^.]*\./, '');
 const sha256 = (text: string): string => hashOf('sha256', text);

@@ -40,10 +40,10 @@ export function createOptions(
       NetworkMode: networkName(spec.cluster),
       ExtraHosts: [`${HOST_GATEWAY}:host-gateway`],
       PortBindings: published,
-      ReadonlyRootfs: true,
+      // A function's files need a /tmp on disk. Its user can write nowhere else in the container.
+      ...(spec.function === undefined && { ReadonlyRootfs: true, Tmpfs: { '/tmp': TMP_OPTIONS } }),
       CapDrop: ['ALL'],
       SecurityOpt: ['no-new-privileges'],
-      Tmpfs: { '/tmp': TMP_OPTIONS },
       Memory: limits.memoryBytes,
       // Equal to Memory, which disables swap.
       MemorySwap: limits.memoryBytes,

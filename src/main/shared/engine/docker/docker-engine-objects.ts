@@ -98,9 +98,10 @@ export class DockerObjects {
     const { docker, call } = this.#client;
     const listed = await this.containers(selection);
     const options = { limitMs: REMOVAL_LIMIT_MS };
-    await Promise.all(
-      listed.map(({ Id }) => awaitRemoval(call(docker.getContainer(Id).remove({ force: true }), options))),
-    );
+    // The image of a worker's function may declare volumes, which are then anonymous and only its own.
+    const remove = ({ Id, Labels }: Docker.ContainerInfo) =>
+      docker.getContainer(Id).remove({ force: true, v: Labels[this.#keys.role] === 'worker' });
+    await Promise.all(listed.map((container) => awaitRemoval(call(remove(container), options))));
     if (listed.length === 0) return 0;
     // Another client may still be removing a container: wait until it is gone.
     const deadline = performance.now() + REMOVAL_LIMIT_MS;

@@ -9,7 +9,7 @@ import { DockerLogDecoder, isAfter } from './docker-logs.ts';
 import { parseStats } from './docker-stats.ts';
 import type { EngineEvent, LogLine, LogOptions, NodeStats } from '../engine.ts';
 import { nodeOfLabels, type LabelKeys } from '../engine-names.ts';
-import { LineSplitter, parseJsonLine } from '../line-splitter.ts';
+import { LineSplitter, parseJsonLine } from '#containers/shared/line-splitter.ts';
 import { pause } from '../concurrency.ts';
 
 /** Number of recent lines to request when a log stream is reopened, so that lines written in between are not missed. */

@@ -7,6 +7,8 @@ import { dockerEnvironment, type DockerCandidate } from './docker-discovery.ts';
 import { connectDocker, type DockerClient } from './docker-engine-client.ts';
 import { copyImage, type ImageSource } from './docker-engine-copy.ts';
 import { findImage, ensureImage, removeImages, type ImageOptions } from './docker-engine-image.ts';
+import { ensureFunctionImage } from './docker-engine-functions.ts';
+import type { BuildWatch, FunctionImage, FunctionRecipe } from '../function-image.ts';
 import { dockerInfo, type DockerInfo } from './docker-engine-info.ts';
 import { createOptions, endOf, hasVolume, nodeOfContainer, specHash, stateOf } from './docker-engine-nodes.ts';
 import { DockerObjects } from './docker-engine-objects.ts';
@@ -148,6 +150,22 @@ export class DockerEngine implements ContainerEngine {
     return image;
   }
 
+  readonly prepareFunction = async (recipe: FunctionRecipe, watch: BuildWatch): Promise<FunctionImage> => {
+    const image = await this.prepare(
+      ({ step }) => step === 'check' || step === 'ready' || watch.onLine("building Orrery's image"),
+    );
+    return this.#mutex.run('function', () => ensureFunctionImage(this.#imageOptions, image, recipe, watch));
+  };
+
+  /** A remote host copies a function's image before its first worker. */
+  async #obtain(image: string): Promise<string> {
+    const { imageFrom } = this.#options;
+    if (imageFrom === undefined) return image;
+    return this.#mutex.run(image, () =>
+      copyImage(this.#client, { ...imageFrom, tag: async () => image }, () => undefined),
+    );
+  }
+
   async createCluster(cluster: ClusterRef, { spansHosts } = { spansHosts: false }): Promise<void> {
     const { docker, call } = this.#client;
     const Name = networkName(cluster.cluster);
@@ -165,11 +183,12 @@ export class DockerEngine implements ContainerEngine {
 
   async launch(spec: NodeSpec): Promise<void> {
     checkNode(spec);
-    const image = await (this.#image ?? this.prepare(() => undefined));
+    const { name = null } = spec.function ?? {};
+    const image = await (name === null ? (this.#image ?? this.prepare(() => undefined)) : this.#obtain(name));
     try {
       await this.#mutex.run(keyOf(spec), () => this.#launch(spec, image));
     } catch (error) {
-      if (!/no such image/i.test(String(toOrreryError(error).details['reason']))) throw error;
+      if (name !== null || !/no such image/i.test(String(toOrreryError(error).details['reason']))) throw error;
       // Another program removed the image: rebuild it.
       const rebuiltImage = await this.prepare(() => undefined);
       await this.#mutex.run(keyOf(spec), () => this.#launch(spec, rebuiltImage));

@@ -1,5 +1,5 @@
 /** Parses the newline-delimited JSON progress of build, import and pull. */
-import { LineSplitter, parseJsonLine } from '../line-splitter.ts';
+import { LineSplitter, parseJsonLine } from '#containers/shared/line-splitter.ts';
 
 export type ProgressLine = {
   stream?: string;

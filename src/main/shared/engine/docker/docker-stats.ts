@@ -1,6 +1,6 @@
 /** Reads one frame of the engine's stats stream. Pure. */
 import type { NodeStats } from '../engine.ts';
-import { parseJsonLine } from '../line-splitter.ts';
+import { parseJsonLine } from '#containers/shared/line-splitter.ts';
 
 type CpuStats = { cpu_usage?: { total_usage?: number }; system_cpu_usage?: number; online_cpus?: number };
 type StatsFrame = {

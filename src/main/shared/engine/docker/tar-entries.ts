@@ -9,7 +9,7 @@ import type { Pack } from 'tar-stream';
 export type TarEntry = { path: string; mode: number; owner?: number } & (
   | { kind: 'folder' }
   | { kind: 'link'; to: string }
-  | { kind: 'text'; text: string }
+  | { kind: 'text'; text: string | Buffer }
   | { kind: 'file'; source: string }
 );
 

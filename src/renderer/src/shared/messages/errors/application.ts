@@ -35,6 +35,14 @@ export const applicationErrors = {
       'Lance un worker si no hay ninguno listo. La página Tareas mostrará entonces el resultado.',
     ],
   },
+  'function-refused': {
+    fr: ['La fonction ne peut pas être exécutée ainsi : {reason}.', 'Rien n’a été exécuté. Voir docs/functions.md.'],
+    es: ['La función no se puede ejecutar así: {reason}.', 'No se ha ejecutado nada. Consulte docs/functions.md.'],
+  },
+  'function-failed': {
+    fr: ['{file} ne se charge pas.\n{reason}', 'Corrigez cela, puis réessayez.'],
+    es: ['{file} no se carga.\n{reason}', 'Corríjalo y vuelva a intentarlo.'],
+  },
   'bad-fault': {
     fr: ['Panne non valide : {reason}.', 'Voir docs/faults.md.'],
     es: ['Fallo no válido: {reason}.', 'Consulte docs/faults.md.'],

@@ -1,0 +1,195 @@
+/**
+ * The results of one function, in a SQLite file that outlives its runs (docs/data-formats.md). A result stays until its
+ * input runs again. Equal inputs have one result each. The temporary tables belong to the latest run.
+ */
+import { mkdirSync } from 'node:fs';
+import path from 'node:path';
+import Database from 'better-sqlite3';
+import { OrreryError } from '#protocol/errors.ts';
+import type { RunResult } from '#contract/function-schema.ts';
+import { keepPrivate } from '../../../shared/store/private-file.ts';
+import type { Input } from './inputs.ts';
+
+const VERSION = 1;
+const TABLES = `
+  CREATE TABLE IF NOT EXISTS results (
+    id INTEGER PRIMARY KEY, input TEXT NOT NULL, stamp TEXT NOT NULL, code TEXT NOT NULL, run INTEGER NOT NULL,
+    ok INTEGER NOT NULL, value TEXT NOT NULL, files TEXT
+  ) STRICT;
+  CREATE TABLE IF NOT EXISTS written (name TEXT, stamp TEXT, PRIMARY KEY (name, stamp)) STRICT, WITHOUT ROWID;
+  CREATE TABLE IF NOT EXISTS notes (name TEXT PRIMARY KEY, value TEXT NOT NULL) STRICT;
+  PRAGMA user_version = ${VERSION};
+  -- slot: the id of the input's result, which may not exist yet or be outdated.
+  CREATE TEMP TABLE inputs (position INTEGER PRIMARY KEY, input TEXT, stamp TEXT, slot INTEGER, kept INTEGER DEFAULT 0);
+  CREATE TEMP TABLE failures (position INTEGER PRIMARY KEY);
+  CREATE TEMP TABLE claims (name TEXT PRIMARY KEY, position INTEGER) WITHOUT ROWID;`;
+const PAGE_ROWS = 2_000;
+const PAGE_LENGTH = 1_000_000;
+const SHOWN_LENGTH = 2_000;
+
+/** An output file's name, and its size and time when it was written. */
+export type WrittenFile = [name: string, stamp: string];
+/** `files` is null if the run had no folder for them. */
+export type StoredOutcome = { position: number; isOk: boolean; value: string; files: WrittenFile[] | null };
+export type EarlierResult = Omit<StoredOutcome, 'value'> & { code: string; isSameInput: boolean };
+export type PendingInput = { position: number; json: string };
+
+/** `files` has the hash of each file at the last run. `outputs` has the paths to which any run has written. */
+type Notes = { runs: number; files: Record<string, string>; outputs: string[] };
+
+export class ResultStore {
+  readonly notes: Notes;
+  total = 0;
+  readonly #db: Database.Database;
+  readonly #statements = new Map<string, Database.Statement>();
+  /** The highest id of an earlier result. */
+  readonly #lastId: number;
+
+  /** Throws `format-unknown` for a file of a later release. */
+  constructor(file: string) {
+    mkdirSync(path.dirname(file), { recursive: true, mode: 0o700 });
+    keepPrivate(file);
+    const db = new Database(file);
+    const version = Number(db.pragma('user_version', { simple: true }));
+    if (version > VERSION) {
+      db.close();
+      throw new OrreryError('format-unknown', { what: file, version, newest: VERSION });
+    }
+    // A result is removed from the master's log once it is stored here, so each commit has to reach the disk.
+    db.exec(`PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA temp_store = FILE; BEGIN; ${TABLES} COMMIT;`);
+    db.exec('PRAGMA cache_size = -4000; PRAGMA temp.cache_size = -4000;');
+    this.#db = db;
+    const saved = this.#sql("SELECT value FROM notes WHERE name = 'function'").pluck().get() as string | undefined;
+    this.notes = saved === undefined ? { runs: 0, files: {}, outputs: [] } : (JSON.parse(saved) as Notes);
+    this.notes.runs++;
+    this.#lastId = Number(this.#sql('SELECT max(id) FROM results').pluck().get());
+  }
+
+  /** Call it before `put`, so that no two runs have the same number. */
+  saveNotes(): void {
+    this.#sql("INSERT OR REPLACE INTO notes VALUES ('function', ?)").run(JSON.stringify(this.notes));
+  }
+
+  addInputs(inputs: readonly Input[]): void {
+    const insert = this.#sql('INSERT INTO inputs (position, input, stamp, slot) VALUES (?, ?, ?, ?)');
+    this.#db.transaction(() => {
+      for (const { json, stamp } of inputs) insert.run(++this.total, json, stamp, this.#lastId + this.total);
+    })();
+  }
+
+  /** Gives each input its earlier result, if it has one, and asks whether to keep that. Yields between pages. */
+  *matchEarlier(isKept: (result: EarlierResult) => boolean): Generator<void> {
+    if (this.#lastId === 0) return;
+    this.#db.exec(`
+      CREATE TEMP TABLE earlier (input TEXT, id INTEGER, PRIMARY KEY (input, id)) WITHOUT ROWID;
+      INSERT INTO earlier SELECT input, id FROM results ORDER BY input, id;`);
+    const take = this.#sql(`
+      SELECT id, stamp, code, ok, files FROM results WHERE id = (SELECT min(id) FROM earlier WHERE input = ?)`);
+    type Row = { id: number; stamp: string; code: string; ok: number; files: string | null };
+    const match = ({ position, json, stamp }: PendingInput & Input): void => {
+      const row = take.get(json) as Row | undefined;
+      if (row === undefined) return;
+      const files = row.files === null ? null : (JSON.parse(row.files) as WrittenFile[]);
+      const kept = isKept({ position, isOk: row.ok === 1, code: row.code, isSameInput: row.stamp === stamp, files });
+      this.#sql('DELETE FROM earlier WHERE input = ? AND id = ?').run(json, row.id);
+      this.#sql('UPDATE inputs SET slot = ?, kept = ? WHERE position = ?').run(row.id, Number(kept), position);
+      if (kept && row.ok === 0) this.#sql('INSERT INTO failures VALUES (?)').run(position);
+    };
+    const page = this.#sql('SELECT position, input AS json, stamp FROM inputs WHERE position > ? ORDER BY position');
+    for (let after = 0; after < this.total; yield) {
+      const inputs = firstRows<PendingInput & Input>(page.iterate(after), PAGE_ROWS, PAGE_LENGTH, ({ json }) => json);
+      this.#db.transaction(() => inputs.forEach(match))();
+      after += inputs.length;
+    }
+    this.#db.exec('DROP TABLE earlier');
+  }
+
+  /** The next inputs without a kept result: at most `count`, and no more after `length` characters. */
+  pending(after: number, count: number, length: number): PendingInput[] {
+    const rows = this.#sql(
+      'SELECT position, input AS json FROM inputs WHERE position > ? AND NOT kept ORDER BY position',
+    );
+    return firstRows<PendingInput>(rows.iterate(after), count, length, ({ json }) => json);
+  }
+
+  inputAt(position: number): Input | undefined {
+    return this.#sql('SELECT input AS json, stamp FROM inputs WHERE position = ?').get(position) as Input | undefined;
+  }
+
+  put(code: string, outcomes: readonly StoredOutcome[]): void {
+    const insert = this.#sql(`
+      INSERT OR REPLACE INTO results SELECT slot, input, stamp, ?, ?, ?, ?, ? FROM inputs WHERE position = ?`);
+    this.#db.transaction(() => {
+      for (const { position, isOk, value, files } of outcomes) {
+        insert.run(code, this.notes.runs, Number(isOk), value, files && JSON.stringify(files), position);
+        if (!isOk) this.#sql('INSERT INTO failures VALUES (?)').run(position);
+      }
+    })();
+  }
+
+  /** The next lines of the output. Every input up to the position `until` must have its result. */
+  lines(after: number, until: number): string[] {
+    const rows = this.#sql(`
+      SELECT '{"input":' || inputs.input || iif(ok, ',"result":', ',"error":') || value || '}' || char(10)
+      FROM inputs JOIN results ON id = slot WHERE position > ? AND position <= ? ORDER BY position`);
+    return firstRows<string>(rows.pluck().iterate(after, until), PAGE_ROWS, PAGE_LENGTH, (line) => line);
+  }
+
+  /** The first failures, or the last results up to the position `until`. */
+  results(which: 'failed' | 'latest', limit: number, until: number): RunResult[] {
+    const columns = `position, substr(inputs.input, 1, ${SHOWN_LENGTH}) AS input, ok,
+      iif(ok, substr(value, 1, ${SHOWN_LENGTH}), value) AS value`;
+    const rows =
+      which === 'failed'
+        ? this.#sql(`SELECT ${columns} FROM failures JOIN inputs USING (position) JOIN results ON id = slot
+            ORDER BY position`).iterate()
+        : this.#sql(`SELECT ${columns} FROM inputs JOIN results ON id = slot
+            WHERE position <= ? AND (kept OR run = ?) ORDER BY position DESC`).iterate(until, this.notes.runs);
+    type Row = Omit<RunResult, 'isOk'> & { ok: number };
+    return firstRows<Row>(rows, limit, PAGE_LENGTH, ({ value }) => value).map(({ ok, value, ...row }) => ({
+      ...row,
+      isOk: ok === 1,
+      value: ok === 1 ? value : String(JSON.parse(value)),
+    }));
+  }
+
+  /** The position of the input that has written an output file in this run. */
+  claimant(name: string): number | undefined {
+    return this.#sql('SELECT position FROM claims WHERE name = ?').pluck().get(name) as number | undefined;
+  }
+
+  claim(files: readonly WrittenFile[], position: number): void {
+    for (const [name] of files) this.#sql('INSERT OR REPLACE INTO claims VALUES (?, ?)').run(name, position);
+  }
+
+  /** Whether a file is exactly as a run of this function has left it. */
+  wasWritten(file: WrittenFile): boolean {
+    return this.#sql('SELECT 1 FROM written WHERE name = ? AND stamp = ?').get(...file) !== undefined;
+  }
+
+  noteWritten(files: readonly WrittenFile[]): void {
+    this.#db.transaction(() =>
+      files.forEach((file) => this.#sql('INSERT OR IGNORE INTO written VALUES (?, ?)').run(...file)),
+    )();
+  }
+
+  close(): void {
+    this.#db.close();
+  }
+
+  #sql(source: string): Database.Statement {
+    const statement = this.#statements.get(source) ?? this.#db.prepare(source);
+    this.#statements.set(source, statement);
+    return statement;
+  }
+}
+
+/** At most `count` rows, and no more once their texts have `length` characters. */
+function firstRows<Row>(rows: Iterable<unknown>, count: number, length: number, textOf: (row: Row) => string): Row[] {
+  const taken: Row[] = [];
+  for (const row of rows as Iterable<Row>) {
+    length -= textOf(row).length;
+    if (taken.push(row) >= count || length <= 0) break;
+  }
+  return taken;
+}
