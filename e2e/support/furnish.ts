@@ -12,6 +12,7 @@ export function furnish(window: OrreryWindow, api: ClusterApi): Promise<void> {
   return test.step('give every page some content', async () => {
     for (const key of KEYS) await api.put(key, 'round');
     await window.open('Tasks');
+    await page.getByRole('radiogroup', { name: 'Function' }).getByText('Calculator').click();
     await window.calculator.calculate('6 * 7', '42');
     await window.open('Weather');
     const weather = new WeatherPage(page);
@@ -25,6 +26,7 @@ export function furnish(window: OrreryWindow, api: ClusterApi): Promise<void> {
     await expect(page.getByTestId('running')).toBeHidden();
     // Last, because its tasks occupy the workers for seconds.
     await window.open('Tasks');
+    await page.getByRole('radiogroup', { name: 'Function' }).getByText('Fruit order').click();
     await page.getByRole('button', { name: /^Order \d/ }).click();
     await window.open('Scenarios');
     await page.getByRole('button', { name: 'New scenario' }).click();

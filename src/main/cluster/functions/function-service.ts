@@ -87,6 +87,7 @@ export class FunctionService {
 
   /** A failure of a function that is not served yet leaves nothing behind. */
   async #serve(source: FunctionSource, request: FunctionRequest): Promise<LoadedFunction> {
+    await this.#options.clusters.settled();
     const { session } = this.#options.clusters;
     const earlier = this.#deployments.get(source.path);
     const used: RunFiles = earlier?.code.used ?? { inputs: [], outputs: [], redirects: request.redirects };

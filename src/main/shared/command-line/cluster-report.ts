@@ -19,7 +19,7 @@ import { HOME_HOST } from '#core/shared/state/node-names.ts';
  * One node in the JSON output. For an external program, `external` names the protocol through which the program joined.
  */
 export type NodeReport = { id: string } & Pick<NodeSnapshot, 'role' | 'state'> & {
-    [Field in 'external' | 'service' | 'measuring' | 'host']?: NodeSnapshot[Field] | undefined;
+    [Field in 'external' | 'service' | 'measuring' | 'host' | 'function']?: NodeSnapshot[Field] | undefined;
   };
 export type ClusterReport = {
   cluster: string;
@@ -59,8 +59,9 @@ export function reportCluster(snapshot: ClusterSnapshot): ClusterReport {
   };
 }
 
-export const reportNode = ({ node: id, role, state, external, service, measuring, host }: NodeSnapshot): NodeReport => {
-  return { id, role, state, external, service, measuring, host };
+export const reportNode = (snapshot: NodeSnapshot): NodeReport => {
+  const { node: id, role, state, external, service, measuring, host } = snapshot;
+  return { id, role, state, external, service, measuring, host, function: snapshot.function };
 };
 
 /** One-line summary: what is running, where, and its endpoints. */
@@ -212,6 +213,14 @@ function rowOf(snapshot: NodeSnapshot, { nodes, replicatedStores }: ClusterSnaps
     node,
     role,
     displayState,
-    [describeStoreRole(replicatedStores, node), ports, note, measuringNote].filter(Boolean).join('; '),
+    [
+      describeStoreRole(replicatedStores, node),
+      snapshot.function && `runs ${snapshot.function}`,
+      ports,
+      note,
+      measuringNote,
+    ]
+      .filter(Boolean)
+      .join('; '),
   ];
 }

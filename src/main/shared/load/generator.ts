@@ -145,8 +145,9 @@ export class Generator {
     // The arguments of `ended` are the slot, the error kind (null for success) and the worker that ran the task.
     if (!task) return this.#sender.ended(slot, null, null);
     // The request submitted a task and waited for it, so it succeeded only if the body reports the task as done.
-    const worker = /"assigned_to":"([^"]+)"/.exec(body)?.[1] ?? null;
-    this.#sender.ended(slot, body.includes('"status":"done"') ? null : 'task-failed', worker);
+    // The fields are matched together, because a function's payload or result may have one of the same name.
+    const [, state, worker = null] = /"status":"(\w+)","assigned_to":(?:null|"([^"]+)")/.exec(body) ?? [];
+    this.#sender.ended(slot, state === 'done' ? null : 'task-failed', worker);
   }
 
   readonly #wake = (): void => {

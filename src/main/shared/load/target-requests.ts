@@ -48,8 +48,20 @@ export function wireTarget(target: LoadTarget, endpoints: Endpoints | null, run:
     case 'record':
       return wire(recordRequests(target, master(endpoints), run));
     case 'http':
-      return { ...wire([target]), insecure: target.insecure === true, good: target.good ?? [] };
+      return {
+        ...wire([target]),
+        insecure: target.insecure === true,
+        good: target.good ?? [],
+        task: awaitsTask(target, endpoints),
+      };
   }
+}
+
+/** The master responds with 200 to the call of a function that raises an exception, too. */
+function awaitsTask({ url, body }: HttpRequest, endpoints: Endpoints | null): boolean {
+  const { port, pathname, searchParams } = new URL(url);
+  const isSubmission = port === URL.parse(endpoints?.master ?? '')?.port && pathname === '/submit-task';
+  return isSubmission && searchParams.has('wait') && body?.includes('"kind"') === true;
 }
 
 function master(endpoints: Endpoints | null): string {

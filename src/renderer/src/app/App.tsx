@@ -20,6 +20,7 @@ import { PAGES, usePage } from './pages.ts';
 import { ActionMenu } from '../shared/parts/ActionMenu.tsx';
 import { StartPanel } from './StartPanel.tsx';
 import { fireAndForget } from '../shared/event-handlers.ts';
+import { takeFunctionDrop } from '../cluster/functions/dropped-files.ts';
 import { Suspicion } from '../cluster/heartbeats/Suspicion.tsx';
 import { QuickActions } from '../cluster/parts/QuickActions.tsx';
 import { ProjectBar, ProjectGone } from '../compose/project/ProjectBar.tsx';
@@ -171,6 +172,7 @@ function handleDrop(event: DragEvent): void {
     fireAndForget(playFile(file));
     return;
   }
+  if (event.dataTransfer !== null && takeFunctionDrop(event.dataTransfer)) return;
   const path = pathOf(file);
   openProjectDialog(path === '' ? { path, from: 'browser', name: file.name } : { path, from: 'person' });
 }

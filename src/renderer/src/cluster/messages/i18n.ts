@@ -2,6 +2,7 @@
 import { messages as shared, translatorOf } from '../../shared/messages/i18n.ts';
 import { courses } from './courses.ts';
 import { elastic } from './elastic.ts';
+import { functions } from './functions.ts';
 import { heartbeats } from './heartbeats.ts';
 import { recordFiles } from './record-files.ts';
 import { records } from './records.ts';
@@ -15,6 +16,7 @@ export const messages = {
   ...shared,
   ...courses,
   ...elastic,
+  ...functions,
   ...heartbeats,
   ...recordFiles,
   ...records,

@@ -2,9 +2,9 @@ import type { Messages } from '../../shared/messages/i18n.ts';
 
 export const tasks = {
   'tasks.text': [
-    'Accepted by the master, executed by workers.',
-    'Acceptées par le master, exécutées par les workers.',
-    'Aceptadas por el master, ejecutadas por los workers.',
+    'Run your own function on the workers.',
+    'Exécutez votre propre fonction sur les workers.',
+    'Ejecute su propia función en los workers.',
   ],
   'tasks.none': [
     'No tasks yet. Submit one above.',

@@ -53,7 +53,7 @@ export function TaskTable({ tasks, chosen, onChoose }: Props) {
 }
 
 function resultOf({ status, error, result }: TaskView) {
-  const text = String((status === 'failed' ? error : result) ?? '–');
+  const text = payloadText((status === 'failed' ? error : result) ?? '–');
   return (
     <span className={styles['result']} title={text}>
       {text}
@@ -163,7 +163,7 @@ function AttemptEvent({ event, sinceMs: elapsedMs }: { event: TaskEventView; sin
         <span className="num">{formatClock(Date.parse(event.at), true)}</span>
         <span className="num dim">{`+ ${formatMs(elapsedMs)}`}</span>
       </span>
-      <span>
+      <span className={styles['event']}>
         {describe(event)}
         {event.what === 'leased' && (
           <>

@@ -1,11 +1,22 @@
-/** Tasks page: the calculator, the task list with each task's history, and fruit orders. */
-import { Button, Group } from '@mantine/core';
+/** Tasks page: the user's functions and their runs beside the built-in ones, and the task list with each task's history. */
+import { Button, Group, SegmentedControl } from '@mantine/core';
 import { useDebouncedValue } from '@mantine/hooks';
 import { useCallback, useState } from 'react';
 import type { RedriveResponse, TaskView } from '#protocol/tasks.ts';
+import { hasEnded } from '#contract/function-schema.ts';
 import { callPanel } from '../../shared/actions.ts';
 import { getClient } from '../../shared/bridge.ts';
 import { describeFailure } from '../../shared/messages/describe-error.ts';
+import {
+  chosenOf,
+  fileNameOf,
+  functionStore,
+  isPath,
+  useFunctionFeed,
+  useFunctions,
+} from '../functions/function-store.ts';
+import { NewFunction, UserFunction } from '../functions/FunctionPane.tsx';
+import { RunView } from '../functions/RunView.tsx';
 import { t } from '../messages/i18n.ts';
 import { CalculatorBox } from '../parts/QuickActions.tsx';
 import { fireAndForget } from '../../shared/event-handlers.ts';
@@ -20,15 +31,25 @@ import { NO_FILTER, payloadText, POLL_MS, queryOf, taskCriteria, type Filter } f
 export function TasksPage() {
   const [filter, setFilter] = useState(NO_FILTER);
   const [chosen, setChosen] = useState<string | null>(null);
-  const [order, setOrder] = useState<string | null>(null);
   const [redriving, setRedriving] = useState<PendingRedrive | null>(null);
+  useFunctionFeed();
+  const choice = useFunctions(chosenOf);
+  const run = useFunctions(({ runs }) => runs.find(({ path }) => path === choice));
   return (
     <Page title={t('page.tasks')} text={t('tasks.text')}>
-      <Section title={t('calculator.title')}>
-        <div className="pad">
-          <CalculatorBox />
-        </div>
+      <Section title={t('function.title')} aside={<FunctionChoice choice={choice} />}>
+        {choice === 'new' && <NewFunction />}
+        {choice === 'calculator' && (
+          <div className="pad">
+            <CalculatorBox />
+          </div>
+        )}
+        {choice === 'fruit' && (
+          <FruitOrders onItem={setChosen} onTable={(batch) => setFilter({ ...NO_FILTER, batch })} />
+        )}
+        {isPath(choice) && <UserFunction key={choice} path={choice} isRunning={run !== undefined && !hasEnded(run)} />}
       </Section>
+      {run && <RunView key={run.run} state={run} />}
       <div className="detailed">
         <TaskList
           filter={filter}
@@ -39,23 +60,39 @@ export function TasksPage() {
         />
         {chosen !== null && <TaskAttempts key={chosen} id={chosen} onClose={() => setChosen(null)} />}
       </div>
-      <div className="split">
-        <Section title={t('order.title')}>
-          <div className="pad">
-            <OrderForm onOrdered={setOrder} />
-          </div>
-        </Section>
-        <Section title={t('orders.title')}>
-          <Orders
-            chosen={order}
-            onChoose={setOrder}
-            onItem={setChosen}
-            onTable={(batch) => setFilter({ ...NO_FILTER, batch })}
-          />
-        </Section>
-      </div>
       {redriving && <RedriveDialog redriving={redriving} onClose={() => setRedriving(null)} />}
     </Page>
+  );
+}
+
+function FunctionChoice({ choice }: { choice: string }) {
+  const [functions, runs] = [useFunctions((state) => state.functions), useFunctions((state) => state.runs)];
+  const paths = new Set([...functions, ...runs].map(({ path }) => path).concat(isPath(choice) ? choice : []));
+  const data = [
+    ...[...paths].map((path) => ({ value: path, label: fileNameOf(path) })),
+    { value: 'new', label: t(paths.size === 0 ? 'function.new' : 'function.another') },
+    { value: 'calculator', label: t('calculator.title') },
+    { value: 'fruit', label: t('order.title') },
+  ];
+  return (
+    <SegmentedControl
+      aria-label={t('function.title')}
+      data={data}
+      value={choice}
+      onChange={(value) => functionStore.setState({ chosen: value })}
+    />
+  );
+}
+
+function FruitOrders(handlers: { onItem: (task: string) => void; onTable: (batch: string) => void }) {
+  const [order, setOrder] = useState<string | null>(null);
+  return (
+    <>
+      <div className="pad">
+        <OrderForm onOrdered={setOrder} />
+      </div>
+      <Orders chosen={order} onChoose={setOrder} {...handlers} />
+    </>
   );
 }
 
