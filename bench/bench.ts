@@ -11,6 +11,7 @@ type Bench = { run(options: Options): Promise<Figures> };
 const BENCHES: Record<string, () => Promise<Bench>> = {
   spawn: () => import('./spawn.ts'),
   failover: () => import('./failover.ts'),
+  functions: () => import('./functions.ts'),
   kill: () => import('./kill.ts'),
   kubernetes: () => import('./kubernetes.ts'),
   load: () => import('./load.ts'),
@@ -28,7 +29,7 @@ const BENCHES: Record<string, () => Promise<Bench>> = {
   copy: () => import('./copy.ts'),
 };
 /** Benchmarks that accept arguments. */
-const WITH_ARGUMENTS = new Set(['copy', 'public-bugs', 'requests', 'runs', 'tap-idle', 'trackers']);
+const WITH_ARGUMENTS = new Set(['copy', 'functions', 'public-bugs', 'requests', 'runs', 'tap-idle', 'trackers']);
 
 const OPTIONS = {
   quick: { type: 'boolean' },

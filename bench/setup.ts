@@ -1,13 +1,14 @@
 /**
  * `npm run bench:setup`: installs the tools that the benchmarks compare with, separately from the project's
  * dependencies. Debian packages come from apt-get (which needs root), npm packages from the lockfile in bench/peers.
- * Skips what is already installed, and prints the versions.
+ * Dask and Ray come from conda-forge, if micromamba is installed. Skips what is already installed, and prints the versions.
  */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { peerVersions, PEERS_FOLDER } from './compute/peer-versions.ts';
+import { PEERS_PYTHON } from './functions/commands.ts';
 
 /** Maps each Debian package to the program that it installs. */
 const PACKAGES = {
@@ -53,6 +54,12 @@ function installModules(): void {
   writeFileSync(stamp, lock);
 }
 
+function installPython(): void {
+  if (existsSync(PEERS_PYTHON) || !isThere('micromamba')) return;
+  run('micromamba', ['create', '-y', '-q', '-p', PEERS_PYTHON, '-c', 'conda-forge', 'python=3.11', 'distributed', 'ray-core']);
+}
+
 installPackages();
 installModules();
+installPython();
 process.stdout.write(`${peerVersions().join('\n')}\n`);

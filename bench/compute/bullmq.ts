@@ -16,6 +16,16 @@ const REDIS_FLAGS =
 type Message = { kind: string; [field: string]: unknown };
 type Run = { tasks: number; batch: number; inFlight: number; payload: string };
 
+/** Resolves with its port. */
+export async function startRedis(stage: Stage): Promise<number> {
+  const port = await freePort();
+  const folder = path.join(stage.folder, 'redis');
+  await mkdir(folder, { recursive: true });
+  stage.start('redis', 'redis-server', ['--port', `${port}`, '--dir', folder, ...REDIS_FLAGS.split(' ')]);
+  await stage.listening(port);
+  return port;
+}
+
 export class BullMq {
   readonly #stage: Stage;
   readonly #client: Child;
@@ -23,11 +33,7 @@ export class BullMq {
   readonly #completed: number[];
 
   static async start(stage: Stage, workers: number, concurrency: number): Promise<BullMq> {
-    const port = await freePort();
-    const folder = path.join(stage.folder, 'redis');
-    await mkdir(folder, { recursive: true });
-    stage.start('redis', 'redis-server', ['--port', `${port}`, '--dir', folder, ...REDIS_FLAGS.split(' ')]);
-    await stage.listening(port);
+    const port = await startRedis(stage);
     const client = await fork(stage, 'client', `${port}`);
     const started = Array.from({ length: workers }, () => fork(stage, 'worker', `${port}`, `${concurrency}`));
     return new BullMq(stage, client, await Promise.all(started));

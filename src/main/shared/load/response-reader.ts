@@ -5,7 +5,8 @@
 
 const CR_LF_CR_LF = Buffer.from('\r\n\r\n');
 const HEAD_BYTES_MAX = 64 * 1024;
-const BODY_KEPT_MAX = 16 * 1024;
+/** A task's status follows its payload, which may have 64 KiB. */
+const BODY_KEPT_MAX = 80 * 1024;
 
 /** `more`: the response is incomplete. `done`: it ended with these bytes. `bad`: this is not HTTP/1.1. */
 export type ReadState = 'more' | 'done' | 'bad';
