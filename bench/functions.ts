@@ -22,7 +22,12 @@ type Bench = {
 };
 
 /** Runs a job over the numbers below `count`, and checks every result. Resolves with the seconds of the command. */
-async function squares({ stage, orrery }: Bench, job: string, count: number, onStart?: (pid: number) => void): Promise<number> {
+async function squares(
+  { stage, orrery }: Bench,
+  job: string,
+  count: number,
+  onStart?: (pid: number) => void,
+): Promise<number> {
   const [inputs, out] = [path.join(stage.folder, 'numbers.jsonl'), path.join(stage.folder, 'results.jsonl')];
   const numbers = Array.from({ length: count }, (_, number) => number);
   writeFileSync(inputs, numbers.join('\n'));
@@ -43,14 +48,20 @@ const JOBS: Record<string, Job> = {
   async javascript(bench) {
     const count = bench.sized(100_000);
     const rate = count / (await squares(bench, 'tiny.mjs', count));
-    const [program, file] = [path.join(PEERS_FOLDER, 'bullmq-sandboxed.mjs'), path.join(import.meta.dirname, 'functions/tiny.mjs')];
+    const [program, file] = [
+      path.join(PEERS_FOLDER, 'bullmq-sandboxed.mjs'),
+      path.join(import.meta.dirname, 'functions/tiny.mjs'),
+    ];
     const port = await startRedis(bench.stage);
     const bullmq = count / workSeconds(await timed([process.execPath, program, `${port}`, file, `${count}`], {}));
     return { javascript_per_s: rate, bullmq_per_s: bullmq, javascript_vs_bullmq: rate / bullmq };
   },
   async cpu(bench) {
     const count = bench.sized(5_000);
-    const [orreryS, { wholeS: poolS }] = [await squares(bench, 'jobs.py:busy', count), await pythonPeer('pool', 'busy', count)];
+    const [orreryS, { wholeS: poolS }] = [
+      await squares(bench, 'jobs.py:busy', count),
+      await pythonPeer('pool', 'busy', count),
+    ];
     return { cpu_s: orreryS, cpu_pool_s: poolS, cpu_time_vs_pool: orreryS / poolS };
   },
   async first({ stage, orrery }) {
@@ -73,12 +84,18 @@ const JOBS: Record<string, Job> = {
       return { mb: memory.stop(), rate: count / seconds };
     };
     const [small, large] = [await measure(bench.sized(100_000)), await measure(bench.sized(1_000_000))];
-    return { million_mb: large.mb, million_per_s: large.rate, million_memory_ratio: large.mb / small.mb, million_rate_ratio: large.rate / small.rate };
+    return {
+      million_mb: large.mb,
+      million_per_s: large.rate,
+      million_memory_ratio: large.mb / small.mb,
+      million_rate_ratio: large.rate / small.rate,
+    };
   },
   async files({ stage, sized, orrery }) {
     const [folder, count] = [path.join(stage.folder, 'texts'), sized(2_000)];
     mkdirSync(folder);
-    for (let at = 0; at < count; at++) writeFileSync(path.join(folder, `${at}.txt`), 'word '.repeat(FILE_BYTES / 5), { flush: true });
+    for (let at = 0; at < count; at++)
+      writeFileSync(path.join(folder, `${at}.txt`), 'word '.repeat(FILE_BYTES / 5), { flush: true });
     const { wholeS, output } = await orrery('jobs.py:words', [folder, '--workers', '2']);
     if (output.split(`"result":${FILE_BYTES / 5}}`).length !== count + 1) throw new Error('words gave wrong results');
     const { wholeS: poolS } = await pythonPeer('pool', 'words', folder);
@@ -98,12 +115,20 @@ export async function run({ quick, files: names = [], say }: Options): Promise<F
     cpSync(path.join(import.meta.dirname, 'functions'), code, { recursive: true });
     const env = { ORRERY_HOME: path.join(stage.folder, 'home') };
     const orrery: Bench['orrery'] = (file, args, onStart) =>
-      timed([process.execPath, ORRERY, 'run', path.join(code, file), '--engine', 'docker', '--fresh', ...args], env, onStart);
+      timed(
+        [process.execPath, ORRERY, 'run', path.join(code, file), '--engine', 'docker', '--fresh', ...args],
+        env,
+        onStart,
+      );
     const bench: Bench = { stage, orrery, sized: (count) => (quick ? count / 20 : count) };
     // Builds the images.
     await squares(bench, 'jobs.py:busy', 1);
     const measured = await job(bench);
-    say(`${name}: ${Object.entries(measured).map(([figure, value]) => `${figure} ${Number(value.toPrecision(3))}`).join(', ')}`);
+    say(
+      `${name}: ${Object.entries(measured)
+        .map(([figure, value]) => `${figure} ${Number(value.toPrecision(3))}`)
+        .join(', ')}`,
+    );
     Object.assign(figures, measured);
   }
   return figures;

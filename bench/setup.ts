@@ -56,7 +56,18 @@ function installModules(): void {
 
 function installPython(): void {
   if (existsSync(PEERS_PYTHON) || !isThere('micromamba')) return;
-  run('micromamba', ['create', '-y', '-q', '-p', PEERS_PYTHON, '-c', 'conda-forge', 'python=3.11', 'distributed', 'ray-core']);
+  run('micromamba', [
+    'create',
+    '-y',
+    '-q',
+    '-p',
+    PEERS_PYTHON,
+    '-c',
+    'conda-forge',
+    'python=3.11',
+    'distributed',
+    'ray-core',
+  ]);
 }
 
 installPackages();

@@ -11,9 +11,16 @@ const SAMPLE_MS = 500;
 /** `firstS` is the time to the first line on stdout. */
 export type Timed = { output: string; firstS: number; wholeS: number };
 
-export async function timed(command: string[], env: Record<string, string>, onStart?: (pid: number) => void): Promise<Timed> {
+export async function timed(
+  command: string[],
+  env: Record<string, string>,
+  onStart?: (pid: number) => void,
+): Promise<Timed> {
   const startMs = performance.now();
-  const child = spawn(command[0] ?? '', command.slice(1), { env: { ...process.env, ...env }, stdio: ['ignore', 'pipe', 'pipe'] });
+  const child = spawn(command[0] ?? '', command.slice(1), {
+    env: { ...process.env, ...env },
+    stdio: ['ignore', 'pipe', 'pipe'],
+  });
   onStart?.(child.pid ?? 0);
   let [output, log, firstMs] = ['', '', Infinity];
   child.stdout.on('data', (bytes: Buffer) => {
@@ -32,7 +39,8 @@ export const workSeconds = ({ output }: Timed): number => Number(/^result (\S+)/
 /** Ray calls outside addresses, so the peers get a network that has only loopback. */
 export function pythonPeer(peer: string, job: string, size: number | string): Promise<Timed> {
   const python = path.join(PEERS_PYTHON, 'bin', 'python');
-  if (!existsSync(python)) throw new Error('Dask and Ray are not installed: run `npm run bench:setup` with micromamba on the PATH');
+  if (!existsSync(python))
+    throw new Error('Dask and Ray are not installed: run `npm run bench:setup` with micromamba on the PATH');
   const isolated = ['unshare', '--map-root-user', '--net', 'sh', '-c', 'ip link set lo up && exec "$@"', 'sh'];
   const env = { RAY_USAGE_STATS_ENABLED: '0', PYTHONPATH: import.meta.dirname, PYTHONDONTWRITEBYTECODE: '1' };
   return timed([...isolated, python, path.join(import.meta.dirname, 'peer.py'), peer, job, String(size)], env);

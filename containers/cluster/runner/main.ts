@@ -15,7 +15,7 @@ const reply = (tag: string, text = ''): void => writeFileSync(REPLIES_FD, `${tag
 function describe(error: unknown): string {
   const text = typeof error === 'string' ? error : inspect(error, { depth: 5 });
   const isOwnFrame = (line: string): boolean =>
-    /^\s+at /.test(line) && (line.includes('node:internal') || line.includes(import.meta.url));
+    /^\s+at /.test(line) && (/[ (]node:/.test(line) || line.includes(import.meta.url));
   const lines = text.split('\n').map((line) => (isOwnFrame(line) ? (/ \{$/.exec(line)?.[0] ?? '') : `\n${line}`));
   return JSON.stringify(lines.join('').trim());
 }
@@ -31,8 +31,14 @@ function print(chunk: string | Uint8Array, ...rest: unknown[]): boolean {
 Error.stackTraceLimit = 100;
 process.stdout.write = print;
 process.stderr.write = print;
+process.on('beforeExit', () => {
+  writeFileSync(2, 'It awaits a promise that can never settle.\n');
+  process.exit(1);
+});
 
 const call = await (language === 'executable' ? loadExecutable(file) : loadModule(file, entry)).catch((error) => {
+  // Node shows the place of a syntax error in a module only if nothing catches it.
+  if (error instanceof SyntaxError && error.stack?.startsWith('SyntaxError') === true) throw error;
   reply(REPLY.error, describe(error));
   process.exit(1);
 });

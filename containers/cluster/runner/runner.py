@@ -48,7 +48,7 @@ def plain(value):
         return list(value)
     if isinstance(value, os.PathLike):
         return os.fspath(value)
-    raise TypeError("the result holds a %s, which has no form in JSON" % type(value).__name__)
+    raise TypeError("the result holds a value of type %s, which has no form in JSON" % type(value).__name__)
 
 
 encode = json.JSONEncoder(separators=(",", ":"), ensure_ascii=False, allow_nan=False, default=plain).encode

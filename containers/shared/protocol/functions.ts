@@ -11,7 +11,7 @@ export const VALUE_LENGTH_MAX = 1_000_000;
 /** A chunk takes no further input, and returns no further result, once it has this many characters. */
 export const CHUNK_LENGTH = 200_000;
 /** A worker starts no further input of a chunk after this long, so that slow inputs spread over the pool. */
-export const CHUNK_BUDGET_MS = 250;
+export const CHUNK_BUDGET_MS = 1_000;
 /** Attempts at an input that crashes the function's process or times out. */
 export const INPUT_ATTEMPTS = 3;
 

@@ -130,7 +130,8 @@ export class Runner {
   #describeExit(code: number | null, signal: NodeJS.Signals | null): string {
     const cause =
       signal === 'SIGKILL' ? 'was killed, perhaps for lack of memory' : `ended with ${signal ?? `exit code ${code}`}`;
-    return `${cause}\n${this.#inUserPaths(this.#lastOutput)}`.trimEnd();
+    const output = this.#lastOutput.replace(/^(?:\s+at .*\bnode:.*|Node\.js v.*)\n/gm, '');
+    return `${cause}\n${this.#inUserPaths(output)}`.trimEnd();
   }
 
   #inUserPaths(text: string): string {

@@ -1,8 +1,19 @@
 /** A worker's scratch folder: the function's code, the file that is its input, and the files that it writes. */
 import { createHash } from 'node:crypto';
-import { createReadStream, createWriteStream, existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
+import {
+  closeSync,
+  openSync,
+  writeFileSync,
+  createReadStream,
+  createWriteStream,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  rmSync,
+} from 'node:fs';
 import { mkdir, realpath, rm, symlink, writeFile } from 'node:fs/promises';
 import path from 'node:path';
+import type { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { ARCHIVE, type FunctionLaunch, type StagedFile } from '../../../shared/protocol/functions.ts';
 import { Refused, textOf, type PanelClient } from './panel-client.ts';
@@ -57,8 +68,8 @@ export class Workspace {
     const isUsable = !path.isAbsolute(given) && asGiven.startsWith(this.folder + path.sep) && !existsSync(asGiven);
     const file = isUsable ? asGiven : path.join(this.root, 'input', path.win32.basename(given));
     try {
-      await mkdir(path.dirname(file), { recursive: true });
-      const read = (response: NodeJS.ReadableStream) => pipeline(response, createWriteStream(file));
+      mkdirSync(path.dirname(file), { recursive: true });
+      const read = (response: Readable) => save(response, file);
       await this.#panel.request({ method: 'GET', path: `/runs/${run}/inputs/${position}`, read, signal });
       return await use(isUsable ? given : file);
     } finally {
@@ -93,6 +104,16 @@ export class Workspace {
     const files = entries.filter((entry) => !entry.isDirectory());
     for (const { parentPath, name } of files) rmSync(path.join(parentPath, name));
     return files.length > 0;
+  }
+}
+
+/** Writes synchronously, because passing each part to another thread takes longer than copying it into the page cache. */
+async function save(content: Readable, file: string): Promise<void> {
+  const descriptor = openSync(file, 'w');
+  try {
+    for await (const part of content as AsyncIterable<Buffer>) writeFileSync(descriptor, part);
+  } finally {
+    closeSync(descriptor);
   }
 }
 

@@ -1,7 +1,7 @@
 /** Measures a run's speed, to size its chunks and to estimate the time left. */
 
-/** The work in a chunk. Its cost in the queue is about a millisecond, and the last one delays the end of the run. */
-const CHUNK_TARGET_MS = 100;
+/** The work in a chunk. Passing one through the queue takes a few milliseconds, and a kill repeats it. */
+const CHUNK_TARGET_MS = 500;
 const CHUNK_INPUTS_MAX = 5_000;
 /** The first inputs may be unusually quick, so a chunk is at most this many times as large as one that has run. */
 const GROWTH_MAX = 8;

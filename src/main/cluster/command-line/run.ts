@@ -165,7 +165,7 @@ async function follow(
       }
     };
     const states = client.stream('runs.attach', { run: id }, attached.signal)[Symbol.asyncIterator]();
-    const [state] = await printProgress({ stderr: display.note }, client, undefined, () =>
+    const [state] = await printProgress({ stderr: (step) => ports.status?.(step.trim()) }, client, undefined, () =>
       Promise.all([showUntilEnd(states, display), copyResults()]),
     );
     if (state.phase === 'done') await results.complete();

@@ -11,9 +11,9 @@ import type { PendingInput, ResultStore, StoredOutcome } from './result-store.ts
 import type { FinishedChunk, RunBatch } from './run-batch.ts';
 
 /** Enough for the autoscaler to see a backlog. */
-const CHUNKS_PER_WORKER = 4;
+const CHUNKS_PER_WORKER = 3;
 /** Results that arrive within this time are stored in one commit. */
-const COMMIT_EVERY_MS = 50;
+const COMMIT_EVERY_MS = 250;
 
 export type FeederOptions = {
   batch: RunBatch;
@@ -56,12 +56,13 @@ export class ChunkFeeder {
   /** Resolves when every input has its result. What has arrived before `signal` aborts is stored too. */
   async run(signal: AbortSignal): Promise<void> {
     const { state, store, onProgress } = this.#options;
-    for (;;) {
-      await this.#storeArrivals();
+    for (let isFirst = true; ; isFirst = false) {
+      const hasProgress = (await this.#storeArrivals()) || isFirst;
       const unfinished = state.total - state.done - state.failed - state.kept;
       const firsts = [...this.#open, this.#returned].flatMap((inputs) => inputs[0]?.position ?? []);
       state.leftMs = this.#pace.leftMs(unfinished);
-      onProgress(unfinished === 0 ? store.total : Math.min(this.#cursor + 1, ...firsts) - 1, this.#cursor);
+      if (hasProgress)
+        onProgress(unfinished === 0 ? store.total : Math.min(this.#cursor + 1, ...firsts) - 1, this.#cursor);
       if (unfinished === 0) return;
       signal.throwIfAborted();
       this.#failure.signal.throwIfAborted();
@@ -98,7 +99,7 @@ export class ChunkFeeder {
     this.#running--;
     this.#arrivals.push(arrival);
     // Early, if the workers would otherwise run out of chunks.
-    if (this.#running <= workers * (CHUNKS_PER_WORKER - 2) || this.#running === 0) this.#wake.abort();
+    if (this.#running < 2 * workers) this.#wake.abort();
   }
 
   #nextChunk(size: number): PendingInput[] {
@@ -119,10 +120,11 @@ export class ChunkFeeder {
     return inputs;
   }
 
-  async #storeArrivals(): Promise<void> {
+  /** Returns whether there were any. */
+  async #storeArrivals(): Promise<boolean> {
     const { batch, store, outputs, code, state } = this.#options;
     const arrivals = this.#arrivals;
-    if (arrivals.length === 0) return;
+    if (arrivals.length === 0) return false;
     this.#arrivals = [];
     const outcomes = arrivals.flatMap((arrival) => {
       const received = this.#outcomesOf(arrival);
@@ -138,6 +140,7 @@ export class ChunkFeeder {
     batch.release(arrivals.map(({ id }) => id));
     for (const { inputs } of arrivals) this.#open.delete(inputs);
     for (const { isOk } of outcomes) state[isOk ? 'done' : 'failed']++;
+    return true;
   }
 
   /** The outcomes of the first inputs of a chunk. */

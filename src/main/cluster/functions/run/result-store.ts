@@ -6,7 +6,7 @@ import { mkdirSync } from 'node:fs';
 import path from 'node:path';
 import Database from 'better-sqlite3';
 import { OrreryError } from '#protocol/errors.ts';
-import type { RunResult } from '#contract/function-schema.ts';
+import type { RunRequest, RunResult } from '#contract/function-schema.ts';
 import { keepPrivate } from '../../../shared/store/private-file.ts';
 import type { Input } from './inputs.ts';
 
@@ -31,7 +31,6 @@ const SHOWN_LENGTH = 2_000;
 export type WrittenFile = [name: string, stamp: string];
 /** `files` is null if the run had no folder for them. */
 export type StoredOutcome = { position: number; isOk: boolean; value: string; files: WrittenFile[] | null };
-export type EarlierResult = Omit<StoredOutcome, 'value'> & { code: string; isSameInput: boolean };
 export type PendingInput = { position: number; json: string };
 
 /** `files` has the hash of each file at the last run. `outputs` has the paths to which any run has written. */
@@ -70,46 +69,76 @@ export class ResultStore {
     this.#sql("INSERT OR REPLACE INTO notes VALUES ('function', ?)").run(JSON.stringify(this.notes));
   }
 
+  // Rows are passed as one JSON array, because a call into SQLite takes longer than a tiny task.
   addInputs(inputs: readonly Input[]): void {
-    const insert = this.#sql('INSERT INTO inputs (position, input, stamp, slot) VALUES (?, ?, ?, ?)');
-    this.#db.transaction(() => {
-      for (const { json, stamp } of inputs) insert.run(++this.total, json, stamp, this.#lastId + this.total);
-    })();
+    this.#sql(`
+      INSERT INTO inputs (position, input, stamp, slot)
+      SELECT :first + key, value ->> 0, value ->> 1, :lastId + :first + key FROM jsonb_each(:rows)`).run({
+      first: this.total + 1,
+      lastId: this.#lastId,
+      rows: JSON.stringify(inputs.map(({ json, stamp }) => [json, stamp])),
+    });
+    this.total += inputs.length;
   }
 
-  /** Gives each input its earlier result, if it has one, and asks whether to keep that. Yields between pages. */
-  *matchEarlier(isKept: (result: EarlierResult) => boolean): Generator<void> {
+  /**
+   * Gives each input its earlier result, if it has one. The n-th of equal inputs gets the n-th result. It is kept if the
+   * input is unchanged, and the result has the `code` (or is any success, for `successes`). Yields after each page.
+   */
+  *matchEarlier(keep: RunRequest['keep'], code: string): Generator<void> {
     if (this.#lastId === 0) return;
     this.#db.exec(`
-      CREATE TEMP TABLE earlier (input TEXT, id INTEGER, PRIMARY KEY (input, id)) WITHOUT ROWID;
-      INSERT INTO earlier SELECT input, id FROM results ORDER BY input, id;`);
-    const take = this.#sql(`
-      SELECT id, stamp, code, ok, files FROM results WHERE id = (SELECT min(id) FROM earlier WHERE input = ?)`);
-    type Row = { id: number; stamp: string; code: string; ok: number; files: string | null };
-    const match = ({ position, json, stamp }: PendingInput & Input): void => {
-      const row = take.get(json) as Row | undefined;
-      if (row === undefined) return;
-      const files = row.files === null ? null : (JSON.parse(row.files) as WrittenFile[]);
-      const kept = isKept({ position, isOk: row.ok === 1, code: row.code, isSameInput: row.stamp === stamp, files });
-      this.#sql('DELETE FROM earlier WHERE input = ? AND id = ?').run(json, row.id);
-      this.#sql('UPDATE inputs SET slot = ?, kept = ? WHERE position = ?').run(row.id, Number(kept), position);
-      if (kept && row.ok === 0) this.#sql('INSERT INTO failures VALUES (?)').run(position);
-    };
-    const page = this.#sql('SELECT position, input AS json, stamp FROM inputs WHERE position > ? ORDER BY position');
-    for (let after = 0; after < this.total; yield) {
-      const inputs = firstRows<PendingInput & Input>(page.iterate(after), PAGE_ROWS, PAGE_LENGTH, ({ json }) => json);
-      this.#db.transaction(() => inputs.forEach(match))();
-      after += inputs.length;
+      CREATE TEMP TABLE earlier (input TEXT, n INTEGER, id INTEGER, PRIMARY KEY (input, n)) WITHOUT ROWID;
+      CREATE TEMP TABLE page (position INTEGER PRIMARY KEY, input TEXT, n INTEGER);
+      INSERT INTO earlier SELECT input, row_number() OVER (PARTITION BY input ORDER BY id), id FROM results;`);
+    const number = this.#sql(`
+      INSERT INTO page SELECT position, input,
+        (SELECT min(n) FROM earlier WHERE input = inputs.input) + row_number() OVER (PARTITION BY input ORDER BY position) - 1
+      FROM inputs WHERE position > ? AND position <= ?`);
+    const assign = this.#sql(`
+      UPDATE inputs SET slot = id,
+        kept = inputs.stamp = results.stamp AND CASE :keep WHEN 'current' THEN code = :code WHEN 'successes' THEN ok ELSE 0 END
+      FROM page CROSS JOIN earlier ON (earlier.input, earlier.n) = (page.input, page.n) CROSS JOIN results USING (id)
+      WHERE inputs.position = page.position AND inputs.position > :after AND inputs.position <= :after + ${PAGE_ROWS}`);
+    for (let after = 0; after < this.total; after += PAGE_ROWS) {
+      this.#db.transaction(() => {
+        number.run(after, after + PAGE_ROWS);
+        assign.run({ keep, code, after });
+        this.#db.exec('DELETE FROM earlier WHERE (input, n) IN (SELECT input, n FROM page); DELETE FROM page');
+      })();
+      yield;
     }
-    this.#db.exec('DROP TABLE earlier');
+    this.#db.exec(`
+      DROP TABLE earlier;
+      INSERT INTO failures SELECT position FROM inputs JOIN results ON id = slot WHERE kept AND NOT ok;`);
+  }
+
+  /** Gives up each kept success whose output files are not accepted. Yields after each page. */
+  *checkKeptFiles(accept: (files: WrittenFile[] | null, position: number) => boolean): Generator<void> {
+    const page = this.#sql(`
+      SELECT position, files FROM inputs JOIN results ON id = slot WHERE position > ? AND position <= ? AND kept AND ok`);
+    for (let after = 0; after < this.total; after += PAGE_ROWS) {
+      this.#db.transaction(() => {
+        for (const [position, files] of page.raw().all(after, after + PAGE_ROWS) as [number, string | null][])
+          if (!accept(JSON.parse(files ?? 'null') as WrittenFile[] | null, position))
+            this.#sql('UPDATE inputs SET kept = 0 WHERE position = ?').run(position);
+      })();
+      yield;
+    }
+  }
+
+  /** The numbers of kept successes and failures, and of results of another code than `code`. */
+  countEarlier(code: string): { kept: number; failed: number; outdated: number } {
+    return this.#sql(`
+      SELECT total(kept AND ok) AS kept, total(kept AND NOT ok) AS failed, total(code <> ?) AS outdated
+      FROM inputs JOIN results ON id = slot`).get(code) as ReturnType<ResultStore['countEarlier']>;
   }
 
   /** The next inputs without a kept result: at most `count`, and no more after `length` characters. */
   pending(after: number, count: number, length: number): PendingInput[] {
-    const rows = this.#sql(
-      'SELECT position, input AS json FROM inputs WHERE position > ? AND NOT kept ORDER BY position',
-    );
-    return firstRows<PendingInput>(rows.iterate(after), count, length, ({ json }) => json);
+    const rows = this.#sql('SELECT position, input FROM inputs WHERE position > ? AND NOT kept ORDER BY position');
+    const taken = firstRows<[number, string]>(rows.raw().iterate(after), count, length, (row) => row[1]);
+    return taken.map(([position, json]) => ({ position, json }));
   }
 
   inputAt(position: number): Input | undefined {
@@ -118,12 +147,17 @@ export class ResultStore {
 
   put(code: string, outcomes: readonly StoredOutcome[]): void {
     const insert = this.#sql(`
-      INSERT OR REPLACE INTO results SELECT slot, input, stamp, ?, ?, ?, ?, ? FROM inputs WHERE position = ?`);
+      INSERT OR REPLACE INTO results SELECT slot, input, stamp, ?, ?, value ->> 1, value ->> 2, value ->> 3
+      FROM jsonb_each(?) CROSS JOIN inputs ON position = value ->> 0`);
+    const rows = outcomes.map(({ position, isOk, value, files }) => [
+      position,
+      Number(isOk),
+      value,
+      files && JSON.stringify(files),
+    ]);
     this.#db.transaction(() => {
-      for (const { position, isOk, value, files } of outcomes) {
-        insert.run(code, this.notes.runs, Number(isOk), value, files && JSON.stringify(files), position);
-        if (!isOk) this.#sql('INSERT INTO failures VALUES (?)').run(position);
-      }
+      insert.run(code, this.notes.runs, JSON.stringify(rows));
+      for (const { position, isOk } of outcomes) if (!isOk) this.#sql('INSERT INTO failures VALUES (?)').run(position);
     })();
   }
 

@@ -16,7 +16,7 @@ import { refusal } from '../refusal.ts';
 import { ChunkFeeder } from './chunk-feeder.ts';
 import { readInputs, stampOf } from './inputs.ts';
 import { OutputFolder } from './output-folder.ts';
-import { ResultStore, type EarlierResult } from './result-store.ts';
+import { ResultStore } from './result-store.ts';
 import { RunBatch } from './run-batch.ts';
 
 /** What a run needs from the cluster. */
@@ -158,18 +158,17 @@ export class Run {
   }
 
   async #keepEarlier({ keep }: RunRequest, files: readonly CodeFile[], { identity }: FunctionVersion): Promise<void> {
-    const [state, { notes }] = [this.#state, this.#store];
-    const hashes = Object.fromEntries(files.map((file) => [file.path, file.hash]));
-    const changed = Object.keys({ ...notes.files, ...hashes }).filter((name) => notes.files[name] !== hashes[name]);
-    notes.files = hashes;
-    const isKept = ({ position, isOk, code, isSameInput, files: written }: EarlierResult): boolean => {
-      if (keep === 'current' && code !== identity) state.changed = changed;
-      const isWanted = { current: code === identity, successes: isOk, none: false }[keep];
-      if (!isWanted || !isSameInput || (isOk && this.#outputs?.keep(written, position) === false)) return false;
-      state[isOk ? 'kept' : 'failed']++;
-      return true;
-    };
-    for (const _ of this.#store.matchEarlier(isKept)) await nextTurn(undefined, { signal: this.#stopping.signal });
+    const [store, outputs] = [this.#store, this.#outputs];
+    const steps = [
+      store.matchEarlier(keep, identity),
+      outputs === null ? [] : store.checkKeptFiles(outputs.keep.bind(outputs)),
+    ];
+    for (const pages of steps) for (const _ of pages) await nextTurn(undefined, { signal: this.#stopping.signal });
+    const { kept, failed, outdated } = store.countEarlier(identity);
+    const [before, now] = [store.notes.files, Object.fromEntries(files.map((file) => [file.path, file.hash]))];
+    const changed = Object.keys({ ...before, ...now }).filter((name) => before[name] !== now[name]);
+    store.notes.files = now;
+    Object.assign(this.#state, { kept, failed, changed: keep === 'current' && outdated > 0 ? changed : [] });
   }
 
   async #feed(
@@ -219,7 +218,7 @@ export class Run {
       if (folder === null || input === undefined) throw new Error('the run has no such file');
       const file = await open(path.resolve(folder, String(JSON.parse(input.json))));
       const stats = await file.stat({ bigint: true });
-      if (stampOf(stats) === input.stamp) return file.createReadStream({ highWaterMark: 1024 * 1024 });
+      if (stampOf(stats) === input.stamp) return { file, size: Number(stats.size) };
       await file.close();
       throw new Error('The file has changed since the run started.');
     };
