@@ -130,7 +130,7 @@ export class Runner {
   #describeExit(code: number | null, signal: NodeJS.Signals | null): string {
     const cause =
       signal === 'SIGKILL' ? 'was killed, perhaps for lack of memory' : `ended with ${signal ?? `exit code ${code}`}`;
-    const output = this.#lastOutput.replace(/^(?:\s+at .*\bnode:.*|Node\.js v.*)\n/gm, '');
+    const output = this.#lastOutput.replace(/^(?:\s+at .*(?:\bnode:|\/runner\.mjs:).*|Node\.js v.*)\n/gm, '');
     return `${cause}\n${this.#inUserPaths(output)}`.trimEnd();
   }
 

@@ -81,7 +81,7 @@ export class RunDisplay {
     const { phase, step, tookMs } = state;
     for (const note of notesOf(state)) if (this.#noted.size < this.#noted.add(note).size) this.note(note);
     if (step !== null && step !== this.#step) {
-      if (this.#step === null) this.note("installing the function's dependencies, once\n");
+      if (this.#step === null) this.note('preparing what the function runs in, once\n');
       this.#ports.status?.(step);
       this.#step = step;
     }
