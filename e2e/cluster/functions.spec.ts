@@ -22,7 +22,9 @@ async function drop(page: Page, name: string, text: string): Promise<void> {
   await page.dispatchEvent('body', 'drop', { dataTransfer });
 }
 
-test('a dropped function runs over a dropped table, and a fix reruns only its failure', async ({ window }) => {
+test('a dropped function runs over a dropped table, and a fix reruns only its failure @gate @docker', async ({
+  window,
+}) => {
   const { page } = window;
   const pane = page.getByRole('region', { name: 'Function' });
   const run = page.getByRole('region', { name: 'Run', exact: true });

@@ -90,6 +90,13 @@ test.each(STOCK_NODES)('on Node %i, `npm start` runs a cluster and keeps the PAT
       return (await fetch(`${endpoints.master}/submit-task?wait=10s`, request)).json();
     };
     await expect.poll(calculate).toMatchObject({ result: '42' });
+
+    const [example = ''] =
+      /^npm run .* run examples.*/m.exec(readFileSync(path.join(options.cwd, 'README.md'), 'utf8')) ?? [];
+    await run('sh', ['-c', example], options);
+    expect(readFileSync(path.join(options.cwd, 'results.jsonl'), 'utf8')).toMatch(
+      /^\{"input":"docs.*"result":\{"words":\d+/,
+    );
   } finally {
     start.kill('SIGINT');
     await closed;

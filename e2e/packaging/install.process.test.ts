@@ -17,6 +17,7 @@ import {
   rmSync,
   statSync,
   symlinkSync,
+  writeFileSync,
 } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -142,6 +143,18 @@ async function expectWork({ endpoints }: Report): Promise<void> {
   expect(await (await fetch(record)).text()).toBe('hello');
 }
 
+/** The README's function, saved in a folder of the user's. */
+async function expectFunction(command: string, args: string[] = []): Promise<void> {
+  const [, source = ''] = /```python\n(.*?)```/s.exec(readFileSync(path.join(ROOT, 'README.md'), 'utf8')) ?? [];
+  const folder = path.join(work, 'words');
+  mkdirSync(folder, { recursive: true });
+  writeFileSync(path.join(folder, 'count.py'), source);
+  writeFileSync(path.join(folder, 'a.txt'), 'one three');
+  const words = ['run', path.join(folder, 'count.py'), path.join(folder, 'a.txt'), '--engine', 'process', '--fresh'];
+  const { stdout } = await run(command, [...args, ...words], { cwd: home, env: environment('current'), ...user });
+  expect(JSON.parse(stdout)).toMatchObject({ result: { words: 2, mean_length: 4 } });
+}
+
 /** A check gets a verdict only if its fault was in force. */
 async function expectNetworkFault(folder: string, command: string, args: string[] = []): Promise<void> {
   const env = { ...environment('current'), COMPOSE_PROJECT_NAME: path.basename(work).toLowerCase() };
@@ -160,10 +173,11 @@ function documentedInstall(scheme: string, address: string): string[] {
 }
 
 /**
- * Runs a cluster and a network fault with Node 24, then a cluster with the older Node and a read-only package folder, as after `sudo npm install`.
+ * Runs a cluster, a function and a network fault with Node 24, then a cluster with the older Node and a read-only package folder, as after `sudo npm install`.
  */
 async function expectBoth(folder: () => string, command: string, args?: string[]): Promise<void> {
   await expectCluster('current', command, args);
+  await expectFunction(command, args);
   await expectNetworkFault(folder(), command, args);
   chmodSync(folder(), 0o555);
   await expectCluster('older', command, args);

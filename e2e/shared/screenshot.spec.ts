@@ -2,7 +2,8 @@
  * Generates the screenshots of the built-in cluster for the README and the guide; runs only with
  * ORRERY_WRITE_SCREENSHOT=1. Those of Compose projects and of several hosts are taken separately, from real runs.
  */
-import { readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import os from 'node:os';
 import path from 'node:path';
 import type { Page } from '@playwright/test';
 import { expect, test } from '../fixtures.ts';
@@ -19,6 +20,26 @@ async function saveScreenshot(page: Page, name: string): Promise<void> {
   const jpeg = await page.screenshot({ type: 'jpeg', quality: 65, animations: 'disabled' });
   writeFileSync(path.join(SCREENSHOTS, `${name}.jpg`), jpeg);
 }
+
+test('a run of a function', async ({ own, openWindow }) => {
+  const folder = path.join(os.tmpdir(), 'words');
+  mkdirSync(path.join(folder, 'texts'), { recursive: true });
+  copyFileSync(path.resolve(import.meta.dirname, '../../examples/words/count.py'), path.join(folder, 'count.py'));
+  const text = readFileSync(GUIDE, 'utf8');
+  for (let n = 100; n < 600; n++)
+    writeFileSync(path.join(folder, `texts/${n}.txt`), n === 137 ? '' : text.slice(0, 10 * n));
+  const window = await openWindow((await own.start()).panel);
+  const { page } = window;
+  await page.emulateMedia({ colorScheme: 'dark' });
+  await window.open('Tasks');
+  await page.getByRole('textbox', { name: 'Or type its full path' }).fill(path.join(folder, 'count.py'));
+  await page.getByRole('button', { name: 'Load', exact: true }).last().click();
+  await page.getByRole('textbox', { name: 'Inputs' }).fill(path.join(folder, 'texts'));
+  await page.getByRole('button', { name: 'Run', exact: true }).click();
+  await expect(page.getByRole('table', { name: 'Latest results' })).toContainText('texts/599.txt');
+  await expect(page.getByText(/^loaded as count/)).toBeVisible();
+  await saveScreenshot(page, 'tasks');
+});
 
 test('the built-in cluster', async ({ own, openWindow }) => {
   // A load test, then the screenshots.

@@ -15,7 +15,7 @@ import {
 import type { RoleContext } from '../../kit/role-main.ts';
 import type { TaskOutcome } from '../../protocol/compute-messages.ts';
 import { PanelClient, textOf } from './panel-client.ts';
-import { failure, Runner, type Replies } from './runner.ts';
+import { failure, Runner } from './runner.ts';
 import { Workspace } from './workspace.ts';
 
 /** A cancelled task may run this much longer, because loading the function again can take longer still. */
@@ -134,10 +134,9 @@ export class FunctionHost {
     const onPrinted = (text: string, index: number): void => this.#log(text, labels[index] ?? labels.at(-1));
     for (let attempt = 1; ; attempt++) {
       signal.throwIfAborted();
-      const { outcomes, crash } = await this.#liveRunner().then(
-        (runner) => runner.call(inputs, timeoutMs, onPrinted),
-        (error: unknown): Replies => ({ outcomes: [], crash: `did not load again\n${messageOf(error)}` }),
-      );
+      // A function that has loaded before and now does not is no fault of this input. A new worker starts clean.
+      const runner = await this.#liveRunner().catch(this.#context.fatal);
+      const { outcomes, crash } = await runner.call(inputs, timeoutMs, onPrinted);
       const [first, ...others] = outcomes;
       if (crash !== null) onPrinted(`the function ${crash}`, outcomes.length);
       if (first !== undefined) return [first, ...others];

@@ -30,7 +30,7 @@ const TOO_LONG = `The result is longer than ${VALUE_LENGTH_MAX} characters of JS
 export const failure = (error: string): InputOutcome => [false, JSON.stringify(clippedError(error, ERROR_KEPT))];
 
 /** The outcomes of the first inputs. `crash` says how the process ended during the next one. */
-export type Replies = { outcomes: InputOutcome[]; crash: string | null };
+type Replies = { outcomes: InputOutcome[]; crash: string | null };
 
 /** `index` is the position in the request of the input that printed the text. */
 export type OnPrinted = (text: string, index: number) => void;

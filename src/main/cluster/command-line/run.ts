@@ -1,6 +1,7 @@
 /** The `run` command, which calls a user's function with each input. */
 import { createReadStream, createWriteStream } from 'node:fs';
-import { mkdir, mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import type { Command } from 'commander';
@@ -58,7 +59,7 @@ export function addRunCommand(program: Command, act: RunAction): void {
     .option('--retry-failed', 'run only the inputs without a success, even after an edit')
     .option('--fresh', 'keep no earlier result');
   withEngineOptions(withFunctionOptions(command)).action((file: string, paths: string[], flags: RunFlags) =>
-    act((ports) => withInputs(ports, paths, flags.inputs, (inputs) => run(ports, requestOf(file, inputs, flags)))),
+    act((ports) => withInputs(paths, flags.inputs, (inputs) => run(ports, requestOf(file, inputs, flags)))),
   );
 }
 
@@ -86,7 +87,6 @@ function requestOf(file: string, inputs: RunRequest['inputs'], flags: RunFlags):
 
 /** Standard input and pipes are copied to a file, which a panel in another process can read. */
 async function withInputs(
-  { home }: CommandPorts,
   paths: string[],
   file: string | undefined,
   use: (inputs: RunRequest['inputs']) => Promise<ExitCode>,
@@ -94,8 +94,7 @@ async function withInputs(
   if (paths.length > 0 === (file !== undefined)) throw usage('Give the inputs either as paths or with --inputs');
   if (file === undefined) return use({ paths, folder: process.cwd() });
   if (file !== '-' && !/^\/(?:dev|proc)\/(?!shm\/)/.test(file)) return use({ file: path.resolve(file) });
-  await mkdir(home, { recursive: true, mode: 0o700 });
-  const folder = await mkdtemp(path.join(home, 'input-'));
+  const folder = await mkdtemp(path.join(tmpdir(), 'orrery-input-'));
   try {
     const copy = path.join(folder, 'stdin');
     await pipeline(file === '-' ? process.stdin : createReadStream(file), createWriteStream(copy));

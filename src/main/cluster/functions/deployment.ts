@@ -2,7 +2,7 @@
 import { availableParallelism } from 'node:os';
 import type { AutoscalerSnapshot } from '#protocol/autoscaler.ts';
 import { toOrreryError } from '#protocol/errors.ts';
-import type { LoadedFunction, PoolSize } from '#contract/function-schema.ts';
+import type { FunctionRequest, LoadedFunction, PoolSize } from '#contract/function-schema.ts';
 import { postJson } from '../../shared/system/node-http.ts';
 import type { ClusterSession } from '../supervisor/session.ts';
 import type { RunFiles } from './code/function-folder.ts';
@@ -25,7 +25,7 @@ export class Deployment {
   error: string | null = null;
   #hasLoaded = false;
   /** Set while the function is served. */
-  #saves: { onSaved(): void; stop(): void } | null = null;
+  #saves: { request: FunctionRequest; onSaved(): void; stop(): void } | null = null;
   /** What the autoscaler did before it was given this pool. */
   #autoscalerBefore: AutoscalerSnapshot['settings'] | null = null;
 
@@ -38,6 +38,17 @@ export class Deployment {
 
   get isServed(): boolean {
     return this.#saves !== null;
+  }
+
+  /** The settings with which it is served; null if it is not. */
+  get servedAs(): FunctionRequest | null {
+    return this.#saves?.request ?? null;
+  }
+
+  get size(): PoolSize {
+    const settings = this.session.isScaled(this.pool.name) ? this.session.autoscaler?.settings : undefined;
+    const count = Math.max(1, this.pool.workers.filter((node) => !this.pool.isExtra(node)).length);
+    return { min: settings?.minimum ?? count, max: settings?.maximum ?? count };
   }
 
   get view(): LoadedFunction {
@@ -53,7 +64,7 @@ export class Deployment {
    */
   async load(code: Code, useful = Infinity): Promise<void> {
     this.code = code;
-    if (this.#saves !== null) this.serve(this.#saves.onSaved);
+    if (this.#saves !== null) this.serve(this.#saves.request, this.#saves.onSaved);
     const { workers: size } = code.request;
     if (size !== undefined) this.pool.resize(size.min);
     else if (this.pool.workers.length === 0) this.pool.resize(await this.#defaultSize(useful));
@@ -73,10 +84,10 @@ export class Deployment {
     this.error = String(details['reason'] ?? message);
   }
 
-  serve(onSaved: () => void): void {
+  serve(request: FunctionRequest, onSaved: () => void): void {
     this.stopServing();
     if (this.session.pools.signal.aborted) return;
-    this.#saves = { onSaved, stop: watchSaves(this.code.source, this.code.files, onSaved) };
+    this.#saves = { request, onSaved, stop: watchSaves(this.code.source, this.code.files, onSaved) };
   }
 
   stopServing(): void {

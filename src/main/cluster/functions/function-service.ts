@@ -4,7 +4,13 @@ import path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { OrreryError } from '#protocol/errors.ts';
 import { clusterOptions, type HandlersOf } from '#contract/contract.ts';
-import type { FunctionRequest, FunctionsState, LoadedFunction, RunRequest } from '#contract/function-schema.ts';
+import type {
+  FunctionRequest,
+  FunctionsState,
+  LoadedFunction,
+  PoolSize,
+  RunRequest,
+} from '#contract/function-schema.ts';
 import { KeyedMutex } from '../../shared/engine/concurrency.ts';
 import type { ContainerEngine } from '../../shared/engine/engine.ts';
 import { Latest } from '../../shared/latest.ts';
@@ -94,7 +100,7 @@ export class FunctionService {
     const code = earlier?.pool.hasRun === true ? earlier.code : await this.#read(source, request, used, session.engine);
     const deployment = this.#deploy(session, code);
     const wasServed = deployment.isServed;
-    deployment.serve(() => void this.#reload(deployment));
+    deployment.serve(request, () => void this.#reload(deployment));
     this.#publish();
     try {
       if (!deployment.pool.hasRun) await deployment.load(code);
@@ -109,15 +115,15 @@ export class FunctionService {
   }
 
   /** A run keeps its version, so a save takes effect after it. Never rejects. */
-  async #reload(deployment: Deployment): Promise<void> {
-    const { source, request, used } = deployment.code;
+  async #reload(deployment: Deployment, workers?: PoolSize): Promise<void> {
+    const { source, used } = deployment.code;
     const isWanted = (): boolean => deployment.isServed && !deployment.pool.hasRun;
     try {
       // Saves are read in order. They load without the lock, so that a later one can replace one that hangs.
-      const { workers: _, ...unsized } = request;
-      const code = await this.#mutex.run(source.path, async () =>
-        isWanted() ? this.#read(source, unsized, used, deployment.session.engine) : null,
-      );
+      const code = await this.#mutex.run(source.path, async () => {
+        const request = isWanted() ? deployment.servedAs : null;
+        return request && this.#read(source, { ...request, workers }, used, deployment.session.engine);
+      });
       if (code !== null && isWanted()) await deployment.load(code);
     } catch (error) {
       deployment.report(error);
@@ -176,8 +182,16 @@ export class FunctionService {
     if (!hasStopped) await deployment.remove();
   }
 
-  #start(request: RunRequest): { run: string } {
-    const source = locateFunction(request.path);
+  #start(given: RunRequest): { run: string } {
+    const source = locateFunction(given.path);
+    // A run shares the workers of a function that is served.
+    const served = this.#deployments.get(source.path)?.servedAs;
+    const request: RunRequest = {
+      ...given,
+      image: given.image ?? served?.image,
+      memoryMiB: given.memoryMiB ?? served?.memoryMiB,
+      redirects: [...given.redirects, ...(served?.redirects ?? [])],
+    };
     if (this.#options.isProjectOpen()) throw new OrreryError('project-open');
     if (this.#runs.get(source.path)?.isBusy === true) throw refusal(`${source.file} is already running`);
     for (const [key, run] of this.#runs) {
@@ -215,25 +229,35 @@ export class FunctionService {
       folder: path.join(home, 'functions'),
       onChange: () => this.#publish(),
       prepare: async (input, onLine, signal) =>
-        this.#prepare(input, (await running())?.engine ?? (await clusters.engineFor(options)), onLine, signal),
+        unlessAborted(
+          this.#prepare(input, (await running())?.engine ?? (await clusters.engineFor(options)), onLine, signal),
+          signal,
+        ),
       withWorkers: async ({ pending, signal, ...code }, use) => {
         const deployment = await deploy(code);
+        const sizeBefore = code.request.workers && deployment.size;
         try {
-          signal.throwIfAborted();
-          await Promise.race([deployment.load(code, pending), once(signal, 'abort')]);
-          signal.throwIfAborted();
+          await unlessAborted(deployment.load(code, pending), signal);
           await use(deployment);
         } finally {
           deployment.pool.hasRun = false;
-          void this.#afterRun(deployment);
+          void this.#afterRun(deployment, sizeBefore);
         }
       },
     };
   }
 
-  async #afterRun(deployment: Deployment): Promise<void> {
+  /** `sizeBefore` is set if the run has resized the pool. */
+  async #afterRun(deployment: Deployment, sizeBefore?: PoolSize): Promise<void> {
     if (this.#closing.signal.aborted) return;
-    if (deployment.isServed) await Promise.allSettled([deployment.session.pools.announce(), this.#reload(deployment)]);
+    if (deployment.isServed)
+      await Promise.allSettled([deployment.session.pools.announce(), this.#reload(deployment, sizeBefore)]);
     else await this.#release(deployment).catch(() => undefined);
   }
+}
+
+/** Stops waiting for work that cannot be cancelled, such as a pull. */
+function unlessAborted<Result>(work: Promise<Result>, signal: AbortSignal): Promise<Result> {
+  const aborted = signal.aborted ? Promise.resolve() : once(signal, 'abort');
+  return Promise.race([work, aborted.then(() => Promise.reject(signal.reason))]);
 }

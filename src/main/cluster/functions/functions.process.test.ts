@@ -132,8 +132,11 @@ test('a request can name a loaded function, but not bring one, and a load test c
       `load --target ${master}/submit-task?wait=5s --body {"kind":"half","payload":${payload}} --users 1 --duration 1s --threshold errors=0`,
     );
   expect([(await load(2)).code === 1, (await load(1)).code]).toEqual([false, 1]);
+  const run = await lab.orrery('run half.mjs --inputs - --workers 3', '2\n4');
+  expect(linesOf(run.out).map(({ result }) => result)).toMatchObject([{ half: 1 }, { half: 2 }]);
+  await expect.poll(async () => (await lab.snapshot()).nodes.filter((node) => node.function === 'half').length).toBe(1);
   expect((await lab.orrery('spawn worker')).code).toBe(0);
-  expect((await lab.orrery('ps')).out).toMatch(/worker-2 +worker +ready +runs half/);
+  expect((await lab.orrery('ps')).out).toMatch(/(?:worker-\d +worker +ready +runs half\n[^]*){2}/);
 });
 
 /** A process that has ended may stay a zombie where nothing reaps orphans. */

@@ -11,6 +11,8 @@ import { localClient } from '../../shared/command-line/panel-client.ts';
 import { waitFor } from '../../shared/system/wait-for.ts';
 import { startDockerHosts, type TestHost, type TestHosts } from '../../shared/engine/docker/docker-hosts.testing.ts';
 import { createPanel, type Panel } from '../../app/panel/panel.ts';
+import { withEngines } from '../../app/panel/panel-engines.ts';
+import { folderWith } from '../functions/folder.testing.ts';
 import { TEST_TIMEOUT_MS } from '#scripts/test/timeouts.ts';
 
 const WORKERS = 2;
@@ -72,6 +74,27 @@ afterAll(async () => {
 });
 
 const host = (at: number): TestHost => machines.hosts[at] as TestHost;
+
+test("a function's image and files reach the workers on other hosts", async () => {
+  const own = await withEngines(home, async (engineFor) => (await engineFor('docker')).prepare(() => undefined));
+  const source = `import { readFileSync } from 'node:fs';
+    export default (file) => new Promise((done) => setTimeout(done, 300, process.env.GREETING + readFileSync(file)));`;
+  const folder = folderWith({ 'f.mjs': source, Dockerfile: `FROM ${own}\nENV GREETING=hello\n`, 'in/a': '!' });
+  const inputs = { folder, paths: Array<string>(300).fill('in/a') };
+  const { run } = await client.call('runs.start', { path: `${folder}/f.mjs`, inputs, workers: { min: 3, max: 3 } });
+  const attached = new AbortController();
+  for await (const state of client.stream('runs.attach', { run }, attached.signal)) {
+    expect([state.error, state.failed]).toEqual([null, 0]);
+    if (state.workers < 3) continue;
+    const { nodes } = await client.call('cluster.picture', undefined);
+    expect(new Set(nodes.filter((node) => node.function === 'f').map((node) => node.host)).size).toBeGreaterThan(1);
+    attached.abort();
+  }
+  expect((await client.call('runs.lines', { run, after: 0 }))?.text).toMatch(
+    /^\{"input":"in\/a","result":"hello!"\}\n/,
+  );
+  await until(isWhole);
+});
 
 test('the same engine cannot be added twice, under any name or address', async () => {
   const again = client.call('hosts.add', { name: 'another', docker: host(0).docker });

@@ -71,10 +71,12 @@ const TOOL_ERRORS: ReadonlySet<ErrorCode> = new Set([
   'internal',
 ]);
 
+export const isToolError = (error: unknown): boolean => TOOL_ERRORS.has(toOrreryError(error).code);
+
 /** For a command that `givesVerdict`, 1 means that the system under test has failed. */
 export function exitCodeOf(error: unknown, givesVerdict = false): ExitCode {
   if (error instanceof OrreryError && USAGE_ERRORS.has(error.code)) return EXIT.usage;
-  return givesVerdict && TOOL_ERRORS.has(toOrreryError(error).code) ? EXIT.inconclusive : EXIT.failed;
+  return givesVerdict && isToolError(error) ? EXIT.inconclusive : EXIT.failed;
 }
 
 export function usageError({ message }: Error): OrreryError {

@@ -118,7 +118,8 @@ test('finds a failure detection even if thousands of events follow it', async ()
 });
 
 test.each([
-  ['engine-failed', 'fail'],
+  ['conflict', 'fail'],
+  ['engine-failed', 'inconclusive'],
   ['engine-unavailable', 'inconclusive'],
 ] as const)('a system whose stop ends with %s gives %s, and the earlier results are kept', async (code, expected) => {
   let phase = 'none';

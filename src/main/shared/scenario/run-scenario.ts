@@ -40,6 +40,7 @@ import { isLiteralName } from '#core/shared/faults/role-targets.ts';
 import { withReplicas } from '#core/shared/guarantees/replica-targets.ts';
 import type { ClusterSnapshot } from '#core/shared/state/cluster-snapshot.ts';
 import { type RunningWatch, watchGuarantee } from '../guarantees/watch-guarantee.ts';
+import { isToolError } from '../command-line/exit.ts';
 import { type AllowedHosts, closeSystem, connectToTarget, openSystem, requireAllowedHosts } from './open-system.ts';
 import { pastEvents } from './past-events.ts';
 import { performStep } from './perform-step.ts';
@@ -99,10 +100,9 @@ function resultOf(
   return { name, about: about ?? null, seed, startedAtMs, tookMs, verdict: overallVerdict(outcome.judged), ...outcome };
 }
 
-/** A runtime that does not respond says nothing about the system. */
 const failedCheck = (kind: 'open' | 'close', cause: unknown): CheckResult => ({
   expected: { kind },
-  verdict: toOrreryError(cause).code === 'engine-unavailable' ? 'inconclusive' : 'fail',
+  verdict: isToolError(cause) ? 'inconclusive' : 'fail',
   found: null,
   reason: { text: toOrreryError(cause, 'Orrery').message },
 });

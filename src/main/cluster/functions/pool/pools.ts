@@ -13,6 +13,7 @@ import { beginRemoval, type NodeRequestContext } from '../../supervisor/node-req
 import { publishedPorts } from '../../supervisor/node-spec.ts';
 import type { ClusterSession } from '../../supervisor/session.ts';
 import type { FunctionVersion } from '../code/function-version.ts';
+import { isTransient } from '../transient.ts';
 import { Pool } from './pool.ts';
 import { serveTunnels, type TunnelHandler } from './tunnel-server.ts';
 
@@ -89,8 +90,7 @@ export class Pools {
         try {
           return void (await postJson(this.#context.session.control('master'), '/control/functions', change));
         } catch (error) {
-          // The master of an earlier release, which this panel has taken over, has no such route.
-          if (error instanceof OrreryError && error.code === 'unknown-path') throw error;
+          if (!isTransient(error)) throw error;
           await pause(RETRY_MS, this.signal);
         }
       }

@@ -6,11 +6,10 @@ import type { ChunksChange } from '#protocol/function-control.ts';
 import type { AttemptsResponse, TaskView } from '#protocol/tasks.ts';
 import { pause } from '../../../shared/engine/concurrency.ts';
 import { callNode, jsonOf, type ControlEndpoint } from '../../../shared/system/node-http.ts';
+import { isTransient } from '../transient.ts';
 
 const WAIT_S = 20;
 const RETRY_MS = 100;
-/** The master is away, or has no room at the moment. */
-const TRANSIENT = new Set(['starting', 'outcome-unknown', 'deadline-exceeded', 'too-many', 'overloaded']);
 
 /** `lostAt` names the workers that died with the task. */
 export type FinishedChunk = { id: string; task: TaskView; lostAt: string[] };
@@ -81,7 +80,7 @@ export class RunBatch {
         });
         return (response.bytes.length === 0 ? null : jsonOf(response)) as Answer;
       } catch (error) {
-        if (!(error instanceof OrreryError && TRANSIENT.has(error.code))) throw error;
+        if (!isTransient(error)) throw error;
         await pause(RETRY_MS, this.#signal);
       }
     }
