@@ -165,6 +165,13 @@ export function panelHandlers(services: PanelServices): Handlers {
     ...scenarios.handlers,
     ...testHandlers(services, () => localClient(handlers, 'user')),
     ...hostHandlers(services.docker),
+    ...settingHandlers(services),
+  };
+  return handlers;
+}
+
+function settingHandlers({ store, weather }: PanelServices): HandlersOf<'settings'> {
+  return {
     'settings.read': async () => shownSettings(await store.request('settings', 'read')),
     async 'settings.write'({ name, value }) {
       checkSetting(name, value);
@@ -174,7 +181,6 @@ export function panelHandlers(services: PanelServices): Handlers {
       return null;
     },
   };
-  return handlers;
 }
 
 /** The tests of the open project, which end before it closes. */

@@ -136,13 +136,7 @@ async function openServices(options: PanelOptions, home: Home, onEnd: (close: ()
   onEnd(() => ports.close());
   const engines = engineCache(options.findEngine ?? engineFinder(options));
   onEnd(() => engines.close());
-  const store = await (options.openStore ?? openStore)({ file: home.journal, nowMs: Date.now() });
-  onEnd(() => store.close());
-  const journal = new Journal(store, Date.now);
-  onEnd(() => journal.close());
-  const latency = createLatencyService(store);
-  onEnd(() => latency.close());
-  const samples = new SampleHub((push) => latency.take(push));
+  const { store, journal, latency, samples } = await openHistory(options, home, onEnd);
   const files = createClusterFiles(home.clusters);
   const settings = async () => nodeSettings(await store.request('settings', 'read').catch(() => ({})));
   // Wait for an unresponsive engine only after the panel has opened. Before that, the panel cannot show the user why it
@@ -205,6 +199,18 @@ async function openServices(options: PanelOptions, home: Home, onEnd: (close: ()
     preflight: () => runPreflight(() => engineFor('auto')),
   });
   return { clusters, projects, handlers, quiesce: () => stopActivity({ ...services, functions }) };
+}
+
+/** Opens the database, and the services that record into it. */
+async function openHistory(options: PanelOptions, home: Home, onEnd: (close: () => unknown) => void) {
+  const store = await (options.openStore ?? openStore)({ file: home.journal, nowMs: Date.now() });
+  onEnd(() => store.close());
+  const journal = new Journal(store, Date.now);
+  onEnd(() => journal.close());
+  const latency = createLatencyService(store);
+  onEnd(() => latency.close());
+  const samples = new SampleHub((push) => latency.take(push));
+  return { store, journal, latency, samples };
 }
 
 /** Stops all activity before shutdown. */

@@ -100,7 +100,7 @@ export class FunctionService {
     const code = earlier?.pool.hasRun === true ? earlier.code : await this.#read(source, request, used, session.engine);
     const deployment = this.#deploy(session, code);
     const wasServed = deployment.isServed;
-    deployment.serve(request, () => void this.#reload(deployment));
+    deployment.serve(request, () => void this.#reload(deployment).catch(() => undefined));
     this.#publish();
     try {
       if (!deployment.pool.hasRun) await deployment.load(code);
@@ -241,7 +241,8 @@ export class FunctionService {
           await use(deployment);
         } finally {
           deployment.pool.hasRun = false;
-          void this.#afterRun(deployment, sizeBefore);
+          // The run has ended, and a cluster that stops meanwhile takes the workers with it.
+          this.#afterRun(deployment, sizeBefore).catch(() => undefined);
         }
       },
     };
@@ -252,7 +253,7 @@ export class FunctionService {
     if (this.#closing.signal.aborted) return;
     if (deployment.isServed)
       await Promise.allSettled([deployment.session.pools.announce(), this.#reload(deployment, sizeBefore)]);
-    else await this.#release(deployment).catch(() => undefined);
+    else await this.#release(deployment);
   }
 }
 

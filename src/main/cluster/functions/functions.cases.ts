@@ -118,6 +118,7 @@ export async function callAt(master: string, kind: string, payload: unknown): Pr
 }
 
 const versioned = (version: number) => ({
+  // Real time: calls must be in flight when a worker is replaced.
   'tag.mjs': `export default async (input) => { await new Promise((done) => setTimeout(done, 10)); return [${version}, input]; }`,
 });
 

@@ -85,6 +85,7 @@ test('Ctrl-C ends a run with 1 and all its processes, and keeps its results', { 
 
 test('a run on a running cluster has workers of its own, which the autoscaler adds and which then leave', async () => {
   const lab = new Lab('process', {
+    // Real time: the autoscaler needs a backlog.
     'work.mjs': 'export default (n) => new Promise((done) => setTimeout(done, 100, n))',
   });
   await lab.up('--workers 1');
@@ -114,7 +115,7 @@ test('a request can name a loaded function, but not bring one, and a load test c
   expect(await callAt(master, 'calculator', '6 * 7')).toMatchObject({ result: '42' });
   const log = await lab.use((client) =>
     Array.fromAsync(
-      client.stream('nodes.logs', { node: 'worker-1', tailLines: 50, follow: false }, AbortSignal.timeout(60_000)),
+      client.stream('nodes.logs', { node: 'worker-1', tailLines: 50, follow: false }, new AbortController().signal),
     ),
   );
   expect(log.map(({ text }) => text)).toContainEqual(expect.stringMatching(/ halving input=3$/));

@@ -78,6 +78,7 @@ const host = (at: number): TestHost => machines.hosts[at] as TestHost;
 test("a function's image and files reach the workers on other hosts", async () => {
   const own = await withEngines(home, async (engineFor) => (await engineFor('docker')).prepare(() => undefined));
   const source = `import { readFileSync } from 'node:fs';
+    // Real time: the run must last until every worker has joined.
     export default (file) => new Promise((done) => setTimeout(done, 300, process.env.GREETING + readFileSync(file)));`;
   const folder = folderWith({ 'f.mjs': source, Dockerfile: `FROM ${own}\nENV GREETING=hello\n`, 'in/a': '!' });
   const inputs = { folder, paths: Array<string>(300).fill('in/a') };

@@ -4,7 +4,6 @@
  * cluster keeps its volumes and its cluster file when it stops (it is then a *kept* cluster), and an unnamed one loses
  * both. Unless the user consented to deletion (`disposable`), an unnamed cluster with data gets a name before it stops.
  */
-import { isDeepStrictEqual } from 'node:util';
 import { OrreryError, toOrreryError } from '#protocol/errors.ts';
 import type { ClusterOptions, ProgressState } from '#contract/contract.ts';
 import type { ClusterSnapshot } from '#core/shared/state/cluster-snapshot.ts';
@@ -31,6 +30,7 @@ import {
   startingEvent,
   type StartOptions,
 } from './new-cluster.ts';
+import { reportNodeProgress } from './node-progress.ts';
 import type { NodeSettings } from './node-spec.ts';
 import type { PanelClock } from '../../shared/panel-clock.ts';
 import { PendingPreset } from './pending-preset.ts';
@@ -56,8 +56,6 @@ export type ClustersOptions = {
   beforeLeaving(): Promise<void>;
 };
 
-/** The progress step in which the cluster's nodes start. */
-const NODES = 'nodes' as const;
 const STOP_RETRY_MS = 1_000;
 
 export class Clusters {
@@ -388,15 +386,8 @@ export class Clusters {
     if (this.#session !== null) this.stop(undefined).catch(() => undefined);
   }
 
-  /** Reports the number of ready nodes as progress while the cluster starts. */
   #reportNodeProgress(): void {
-    const { phase, nodes, project } = this.#options.journal.snapshot();
-    const { value: currentProgress } = this.progress;
-    // Do not overwrite the progress of another step, such as building the image.
-    if (this.#starting !== null || (currentProgress !== null && currentProgress.step !== NODES)) return;
-    const ready = nodes.filter((node) => node.state === 'ready' || node.state === 'standby').length;
-    const next = phase === 'starting' && project === null ? { step: NODES, done: ready, total: nodes.length } : null;
-    if (!isDeepStrictEqual(currentProgress, next)) this.progress.set(next);
+    if (this.#starting === null) reportNodeProgress(this.progress, this.#options.journal.snapshot());
   }
 }
 

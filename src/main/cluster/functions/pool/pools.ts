@@ -30,7 +30,7 @@ export class Pools {
   readonly #closing = new AbortController();
   readonly #announcing = new KeyedMutex();
   readonly #unsubscribe: () => void;
-  #tunnels: Promise<void> | null = null;
+  #hasTunnels = false;
 
   constructor(session: ClusterSession, journal: Journal) {
     this.#context = { session, journal, actor: 'supervisor' };
@@ -70,7 +70,8 @@ export class Pools {
     const pool = new Pool(name, version, this.#context);
     this.#pools.set(name, pool);
     const master = () => this.#context.session.control('master');
-    this.#tunnels ??= serveTunnels(master, (segments, request) => this.#serve(segments, request), this.signal);
+    if (!this.#hasTunnels) serveTunnels(master, this.#serve, this.signal).catch(() => undefined);
+    this.#hasTunnels = true;
     return pool;
   }
 
@@ -88,7 +89,8 @@ export class Pools {
       while (!this.signal.aborted) {
         const change: FunctionsChange = { names: [...this.#pools.keys()], runs: [...this.runs.keys()] };
         try {
-          return void (await postJson(this.#context.session.control('master'), '/control/functions', change));
+          await postJson(this.#context.session.control('master'), '/control/functions', change);
+          return;
         } catch (error) {
           if (!isTransient(error)) throw error;
           await pause(RETRY_MS, this.signal);

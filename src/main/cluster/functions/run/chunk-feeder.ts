@@ -7,7 +7,7 @@ import type { RunState } from '#contract/function-schema.ts';
 import { Pace } from '#core/cluster/functions/pace.ts';
 import { pause } from '../../../shared/engine/concurrency.ts';
 import type { OutputFolder } from './output-folder.ts';
-import type { PendingInput, ResultStore, StoredOutcome } from './result-store.ts';
+import type { PendingInput, ResultStore, StoredOutcome } from '../../../shared/store/result-store.ts';
 import type { FinishedChunk, RunBatch } from './run-batch.ts';
 
 /** Enough for the autoscaler to see a backlog. */

@@ -13,15 +13,13 @@ import { inputFormatOf } from '#core/cluster/functions/languages.ts';
 import { HEAD_ROWS, headerOf } from '#core/cluster/records/csv-header.ts';
 import { DIALECT, HEAD_CHARACTERS, separatorOf } from '#core/cluster/records/csv-table.ts';
 import { formatBytes, formatCount } from '#core/shared/format.ts';
+import type { Input } from '../../../shared/store/result-store.ts';
 import { refusal } from '../refusal.ts';
 
 const BATCH_SIZE = 1_000;
 /** Unlike the other formats, a JSON array is read whole. */
 const JSON_BYTES_MAX = 50_000_000;
 const TOO_LONG = `is longer than ${formatCount(VALUE_LENGTH_MAX)} characters. Pass large inputs as files`;
-
-/** `stamp` changes whenever the content of an input file may have. It is empty for a value. */
-export type Input = { json: string; stamp: string };
 
 /** Yields the inputs in batches. `onTitle` gets the number of rows above a table's header. Throws `function-refused`. */
 export async function* readInputs(

@@ -12,7 +12,7 @@ import { messageOf } from '#protocol/errors.ts';
 import type { StagedFile } from '#protocol/functions.ts';
 import { shownInput } from '#core/cluster/functions/traceback.ts';
 import { refusal } from '../refusal.ts';
-import type { ResultStore, StoredOutcome, WrittenFile } from './result-store.ts';
+import type { ResultStore, StoredOutcome, WrittenFile } from '../../../shared/store/result-store.ts';
 
 /** A rename changes neither. */
 const stampOf = ({ size, mtimeNs }: BigIntStats): string => `${size} ${mtimeNs}`;

@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import type { RunRequest } from '#contract/function-schema.ts';
 import { folderWith } from '../folder.testing.ts';
 import { OutputFolder } from './output-folder.ts';
-import { ResultStore } from './result-store.ts';
+import { ResultStore } from '../../../shared/store/result-store.ts';
 
 /** Each input is a letter, optionally followed by its stamp. */
 function openRun(folder: string, inputs: string[], keep: RunRequest['keep'] = 'current', code = 'v1'): ResultStore {

@@ -16,7 +16,7 @@ import { refusal } from '../refusal.ts';
 import { ChunkFeeder } from './chunk-feeder.ts';
 import { readInputs, stampOf } from './inputs.ts';
 import { OutputFolder } from './output-folder.ts';
-import { ResultStore } from './result-store.ts';
+import { ResultStore } from '../../../shared/store/result-store.ts';
 import { RunBatch } from './run-batch.ts';
 
 /** What a run needs from the cluster. */

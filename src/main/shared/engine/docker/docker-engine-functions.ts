@@ -2,6 +2,7 @@
 import { createHash } from 'node:crypto';
 import { readdir, readlink, stat } from 'node:fs/promises';
 import path from 'node:path';
+import { stripVTControlCharacters } from 'node:util';
 import { messageOf, OrreryError } from '#protocol/errors.ts';
 import { IMAGE_NODE, type BuildWatch, type FunctionImage, type FunctionRecipe } from '../function-image.ts';
 import {
@@ -107,8 +108,7 @@ async function ensureBuilt(
   try {
     const settings = { t: tag, dockerfile, labels: imageLabels(options, 'function', hash), abortSignal: signal };
     await followProgress(await build(options, await context(), settings), ({ stream = '' }) => {
-      // oxlint-disable-next-line no-control-regex -- Docker colours what a step writes to stderr.
-      const lines = stream.replace(/\u001b\[\d*m/g, '').split('\n');
+      const lines = stripVTControlCharacters(stream).split('\n');
       for (const line of lines.filter((text) => text.trim() !== '' && !text.startsWith(' --->'))) {
         output.push(line);
         onLine(line);

@@ -5,9 +5,8 @@ import { OrreryError, toOrreryError } from '#protocol/errors.ts';
 import { containerPort, type PortName } from '#protocol/roles.ts';
 import { dockerEnvironment, type DockerCandidate } from './docker-discovery.ts';
 import { connectDocker, type DockerClient } from './docker-engine-client.ts';
-import { copyImage, type ImageSource } from './docker-engine-copy.ts';
-import { findImage, ensureImage, removeImages, type ImageOptions } from './docker-engine-image.ts';
-import { ensureFunctionImage } from './docker-engine-functions.ts';
+import type { ImageSource } from './docker-engine-copy.ts';
+import { DockerImages } from './docker-images.ts';
 import type { BuildWatch, FunctionImage, FunctionRecipe } from '../function-image.ts';
 import { dockerInfo, type DockerInfo } from './docker-engine-info.ts';
 import { createOptions, endOf, hasVolume, nodeOfContainer, specHash, stateOf } from './docker-engine-nodes.ts';
@@ -86,11 +85,10 @@ export class DockerEngine implements ContainerEngine {
   readonly helpers: NonNullable<ContainerEngine['helpers']>;
   readonly time: EngineTime;
   #options: DockerEngineOptions;
-  #imageOptions: ImageOptions;
+  #images: DockerImages;
   #keys: LabelKeys;
   #client: DockerClient;
   #objects: DockerObjects;
-  #image: Promise<string> | null = null;
   /** Cache of start times by container id. The engine's container list does not include them. */
   #startedAtMs = new Map<string, number>();
   /** Cached engine info: the image platform and the supported resource limits. */
@@ -108,11 +106,12 @@ export class DockerEngine implements ContainerEngine {
     this.time = this.#client.time;
     const cacheFolder = path.join(home, 'cache');
     const platform = () => this.#info ?? this.#fetchInfo();
-    this.#imageOptions = { client: this.#client, platform, labelPrefix, bundlesFolder, recipesFolder, cacheFolder };
+    const imageOptions = { client: this.#client, platform, labelPrefix, bundlesFolder, recipesFolder, cacheFolder };
+    this.#images = new DockerImages(imageOptions, options.imageFrom);
     this.projects = new DockerProjects(this.#client, () => this.#hasControlGroups());
     this.terminals = new DockerTerminals(this.#client);
     this.#objects = new DockerObjects(this.#client, this.#keys, options.imageFrom !== undefined);
-    const image = () => this.#image ?? this.prepare(() => undefined);
+    const image = () => this.#images.obtain(null);
     // Helper containers are labelled as members of the pseudo-cluster `taps`.
     this.helpers = { client: this.#client, image, labels: { [this.#keys.cluster]: 'taps' } };
     this.taps = new DockerTaps({ ...this.helpers, hasControlGroups: () => this.#hasControlGroups() });
@@ -135,36 +134,11 @@ export class DockerEngine implements ContainerEngine {
   }
 
   prepare(onProgress: (progress: PrepareProgress) => void): Promise<string> {
-    const { imageFrom } = this.#options;
-    // Build one image at a time. A concurrent caller waits for the lock, then finds the image already built.
-    const image = this.#mutex.run('image', () =>
-      imageFrom === undefined
-        ? ensureImage(this.#imageOptions, onProgress)
-        : copyImage(this.#client, imageFrom, onProgress),
-    );
-    this.#image = image;
-    // Do not cache a failure: the next launch retries the build.
-    image.catch(() => {
-      if (this.#image === image) this.#image = null;
-    });
-    return image;
+    return this.#images.prepare(onProgress);
   }
 
-  readonly prepareFunction = async (recipe: FunctionRecipe, watch: BuildWatch): Promise<FunctionImage> => {
-    const image = await this.prepare(
-      ({ step }) => step === 'check' || step === 'ready' || watch.onLine("building Orrery's image"),
-    );
-    return this.#mutex.run('function', () => ensureFunctionImage(this.#imageOptions, image, recipe, watch));
-  };
-
-  /** A remote host copies a function's image before its first worker. */
-  async #obtain(image: string): Promise<string> {
-    const { imageFrom } = this.#options;
-    if (imageFrom === undefined) return image;
-    return this.#mutex.run(image, () =>
-      copyImage(this.#client, { ...imageFrom, tag: async () => image }, () => undefined),
-    );
-  }
+  readonly prepareFunction = (recipe: FunctionRecipe, watch: BuildWatch): Promise<FunctionImage> =>
+    this.#images.prepareFunction(recipe, watch);
 
   async createCluster(cluster: ClusterRef, { spansHosts } = { spansHosts: false }): Promise<void> {
     const { docker, call } = this.#client;
@@ -184,7 +158,7 @@ export class DockerEngine implements ContainerEngine {
   async launch(spec: NodeSpec): Promise<void> {
     checkNode(spec);
     const { name = null } = spec.function ?? {};
-    const image = await (name === null ? (this.#image ?? this.prepare(() => undefined)) : this.#obtain(name));
+    const image = await this.#images.obtain(name);
     try {
       await this.#mutex.run(keyOf(spec), () => this.#launch(spec, image));
     } catch (error) {
@@ -345,7 +319,7 @@ export class DockerEngine implements ContainerEngine {
   }
 
   image(): Promise<ImageState> {
-    return findImage(this.#imageOptions);
+    return this.#images.state();
   }
 
   async removeCluster(cluster: string, { keepVolumes }: { keepVolumes: boolean }): Promise<void> {
@@ -367,9 +341,7 @@ export class DockerEngine implements ContainerEngine {
       removed.networks += networks;
       removed.volumes += volumes;
     }
-    const images = await removeImages(this.#imageOptions);
-    this.#image = null;
-    return { ...removed, images };
+    return { ...removed, images: await this.#images.removeUnused() };
   }
 
   close(): Promise<void> {

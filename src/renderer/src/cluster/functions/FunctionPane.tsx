@@ -92,7 +92,7 @@ function Status({ path, loaded, isLoading }: { path: string; loaded: LoadedFunct
     ({ nodes }) => nodes.filter((node) => node.function === loaded?.name && node.state === 'ready').length,
   );
   const phase = loaded?.phase ?? (isLoading ? 'loading' : 'unloaded');
-  const unload = async (name: string): Promise<void> => void (await callPanel('functions.unload', { name }));
+  const unload = (name: string): Promise<unknown> => callPanel('functions.unload', { name });
   return (
     <div className="row">
       <span className={`mono ${styles['path']}`}>{path}</span>

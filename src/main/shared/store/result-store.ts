@@ -7,8 +7,7 @@ import path from 'node:path';
 import Database from 'better-sqlite3';
 import { OrreryError } from '#protocol/errors.ts';
 import type { RunRequest, RunResult } from '#contract/function-schema.ts';
-import { keepPrivate } from '../../../shared/store/private-file.ts';
-import type { Input } from './inputs.ts';
+import { keepPrivate } from './private-file.ts';
 
 const VERSION = 1;
 const TABLES = `
@@ -27,6 +26,8 @@ const PAGE_ROWS = 2_000;
 const PAGE_LENGTH = 1_000_000;
 const SHOWN_LENGTH = 2_000;
 
+/** `stamp` changes whenever the content of an input file may have. It is empty for a value. */
+export type Input = { json: string; stamp: string };
 /** An output file's name, and its size and time when it was written. */
 export type WrittenFile = [name: string, stamp: string];
 /** `files` is null if the run had no folder for them. */
