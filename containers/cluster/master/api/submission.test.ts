@@ -76,7 +76,7 @@ describe('bodies', () => {
     [{ task_id: 'x', payload: { operation: 'integral', operands: [1] } }, 'bad-request: the operation integral'],
     [{ task_id: 'x', payload: { operation: 'sqrt', operands: [1, 2] } }, 'bad-request: sqrt takes 1'],
     [JSON.parse('{"payload":"1","__proto__":{}}'), 'bad-request: the field __proto__ is not known'],
-    [{ kind: 'soup', payload: 1 }, 'bad-request: kind must be one of'],
+    [{ kind: 'Not a name', payload: 1 }, 'bad-request: kind must be one of'],
     [{ kind: 'echo', payload: 1 }, 'bad-request: payload must be text, not a number'],
     [{ kind: 'work', payload: { serviceMs: -1 } }, 'bad-request: payload.serviceMs: '],
     [{ kind: 'work', payload: { serviceMs: 60_001 } }, 'bad-request: payload.serviceMs: '],

@@ -80,6 +80,7 @@ test('a detector change sends the secret, and an error response keeps its code',
 test('a redrive and the batch list call the right routes', async () => {
   reply = { status: 200, body: { count: 3 } };
   await handlers()['tasks.redrive']({ filter: { kind: 'echo' }, preview: true });
+  reply = { status: 200, body: [] };
   await handlers()['tasks.batches']({ limit: 20 });
   expect(seen.map(({ line }) => line)).toEqual(['POST /tasks/redrive', 'GET /batches?limit=20']);
   expect(seen[0]?.body).toEqual({ filter: { kind: 'echo' }, preview: true });
