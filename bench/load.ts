@@ -31,6 +31,15 @@ export async function run({ quick, say }: Options): Promise<Figures> {
     const saturated = await compare(
       [
         ['ours', () => ours(server.url, { loop: { kind: 'closed', users: CONNECTIONS, thinkMs: 0 } }, seconds)],
+        [
+          'varying',
+          () =>
+            ours(
+              `${server.url}?id={n}&key={random}`,
+              { loop: { kind: 'closed', users: CONNECTIONS, thinkMs: 0 } },
+              seconds,
+            ),
+        ],
         ['autocannon', () => autocannon(server.url, seconds, [])],
         ['wrk', () => wrk(server.url, seconds)],
         ['hey', () => hey(server.url, seconds, [])],
@@ -53,6 +62,7 @@ export async function run({ quick, say }: Options): Promise<Figures> {
       median(of.get('ours') ?? []) / median(of.get('autocannon') ?? []);
     return {
       rate_vs_autocannon: ratio(saturated),
+      varying_vs_fixed: median(saturated.get('varying') ?? []) / median(saturated.get('ours') ?? []),
       fixed_rate_vs_autocannon: ratio(fixed),
       rate_vs_wrk: median(saturated.get('ours') ?? []) / median(saturated.get('wrk') ?? []),
       lag_p99_ms: median(lags),

@@ -22,12 +22,12 @@ import type { Actor, JournalEvent } from '#core/shared/state/journal.ts';
 import type { LatencyHistory } from '#core/shared/latency/latency-history.ts';
 import type { TraceHead } from '#core/shared/latency/trace-query.ts';
 import type { DemoTrafficState } from '#core/shared/load/demo-traffic.ts';
-import type { LoadPush, LoadRunHead } from '#core/shared/load/load-run.ts';
 import type { Machine, SuggestedSize } from '#core/shared/doctor/preflight.ts';
 import type { ProjectChanges } from '#core/shared/services/project-changes.ts';
 import { clusterOptions, coursePorts, type KeptCluster } from './cluster-schema.ts';
 import { clusterMethods } from './cluster-methods.ts';
 import { copyMethods } from './copy-schema.ts';
+import { loadMethods } from './load-methods.ts';
 import * as inputs from './inputs.ts';
 import { learningMethods } from './learning-schema.ts';
 import { outsideMethods } from './outside-schema.ts';
@@ -58,6 +58,8 @@ export type SampleOptions = NonNullable<z.infer<typeof sampleOptions>>;
 const spawnInput = z.strictObject({
   role: z.enum(['worker', 'datanode']),
   count: z.number().int().min(1).max(WORKERS_MAX),
+  /** The function of new workers, or null for none. By default, the one that was loaded last. */
+  function: z.string().max(64).nullable().optional(),
   host: inputs.hostName.shape.name.optional(),
 });
 export type SpawnInput = z.infer<typeof spawnInput>;
@@ -298,20 +300,7 @@ export const contract = {
    */
   'demo.records': stream<null>()(z.strictObject({ count: upTo1000 })),
 
-  'load.start': call<{ run: string }>()(inputs.loadStart),
-  'load.pause': call<null>()(pause),
-  /** Stops sending load. The run ends when the requests in flight complete, or after two seconds. */
-  'load.stop': call<null>()(nothing),
-  /** Streams the current or most recent load test: its full state first, then updates. */
-  'load.follow': stream<LoadPush>()(nothing),
-  /** Lists saved load tests, newest first. */
-  'load.list': call<LoadRunHead[]>()(nothing),
-  /** Streams the results of a saved load test, and ends after the last row. */
-  'load.read': stream<LoadPush>()(inputs.loadRunId),
-  'load.annotate': call<true>()(inputs.loadAnnotation),
-  /** Deletes a run. `load.restore` brings it back until Orrery quits. */
-  'load.remove': call<true>()(inputs.loadRunId),
-  'load.restore': call<true>()(inputs.loadRunId),
+  ...loadMethods,
 
   /** Injects a fault and resolves once its effect is measured. Throws `bad-fault` or `unknown-node`. */
   'faults.inject': call<inputs.FaultInjected>()(faultSpec),

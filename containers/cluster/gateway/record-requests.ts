@@ -1,6 +1,6 @@
 /** Parses and validates HTTP record requests: key, preconditions and content. */
 import { randomBytes } from 'node:crypto';
-import { exactJson, parseExactJson } from '../algorithms/exact-json.ts';
+import { exactJson, parseExactJson } from '../../shared/algorithms/exact-json.ts';
 import { readJsonBytes, readQuery } from '../kit/http/http-request.ts';
 import type { HttpRequest } from '../kit/http/http-types.ts';
 import { OrreryError } from '../../shared/protocol/errors.ts';

@@ -16,10 +16,12 @@ const SAMPLE_RATE = 0.01;
 const SAMPLED_MAX: Record<SamplingReason, number> = { error: 10, slow: 10, asked: 25, chance: 5 };
 /** Factor by which the latency histograms decay every 250 ms. The half-life is about three seconds. */
 const DECAY = 0.95;
-/** Minimum number of latencies needed to compute a meaningful p95. */
+/** Minimum number of latencies needed to compute a meaningful p95. Light traffic's histogram decays no further. */
 const VALUES_MIN = 40;
 /** A histogram bucket is dropped once its count has decayed below this. */
 const WEIGHT_MIN = 0.01;
+
+const totalOf = (counts: Map<number, number>): number => [...counts.values()].reduce((sum, count) => sum + count, 0);
 
 export class TraceSampler {
   readonly #random: Random;
@@ -77,9 +79,10 @@ export class TraceSampler {
 
   #updateThresholds(latencies: readonly LatencyBatch[]): void {
     for (const counts of this.#histograms.values()) {
+      const decay = Math.min(1, Math.max(DECAY, VALUES_MIN / totalOf(counts)));
       for (const [bucket, count] of counts) {
-        if (count * DECAY < WEIGHT_MIN) counts.delete(bucket);
-        else counts.set(bucket, count * DECAY);
+        if (count * decay < WEIGHT_MIN) counts.delete(bucket);
+        else counts.set(bucket, count * decay);
       }
     }
     for (const { series, buckets } of latencies) {
@@ -88,9 +91,8 @@ export class TraceSampler {
       for (const [bucket, count] of buckets) counts.set(bucket, (counts.get(bucket) ?? 0) + count);
     }
     for (const [series, counts] of this.#histograms) {
-      let total = 0;
-      for (const count of counts.values()) total += count;
-      const p95Us = total < VALUES_MIN ? null : quantile([...counts], 0.95);
+      // With few latencies this is their maximum, so a request that is slower than all before it is kept.
+      const p95Us = quantile([...counts], 0.95);
       this.#slowThresholdMs.set(series, p95Us === null ? Infinity : p95Us / 1_000);
     }
   }

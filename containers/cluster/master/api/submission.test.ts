@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { OrreryError } from '../../../shared/protocol/errors.ts';
-import { readSubmission, readSubmitQuery } from './submission.ts';
+import { admitCalls, readSubmission, readSubmitQuery } from './submission.ts';
 
 const read = (body: unknown) =>
   readSubmission(
@@ -76,7 +76,6 @@ describe('bodies', () => {
     [{ task_id: 'x', payload: { operation: 'integral', operands: [1] } }, 'bad-request: the operation integral'],
     [{ task_id: 'x', payload: { operation: 'sqrt', operands: [1, 2] } }, 'bad-request: sqrt takes 1'],
     [JSON.parse('{"payload":"1","__proto__":{}}'), 'bad-request: the field __proto__ is not known'],
-    [{ kind: 'Not a name', payload: 1 }, 'bad-request: kind must be one of'],
     [{ kind: 'echo', payload: 1 }, 'bad-request: payload must be text, not a number'],
     [{ kind: 'work', payload: { serviceMs: -1 } }, 'bad-request: payload.serviceMs: '],
     [{ kind: 'work', payload: { serviceMs: 60_001 } }, 'bad-request: payload.serviceMs: '],
@@ -109,4 +108,11 @@ describe('queries', () => {
   test.each(['wait=5', 'wait=', 'wait=-1s', 'wait=1.5s', 'wait=301s', 'queue=maybe'])('%s is rejected', (text) => {
     expect(refusal(() => readSubmitQuery(text))).toMatch(/^bad-request: /);
   });
+});
+
+test('a kind that is not built in must be a loaded function', () => {
+  const body = { kind: 'soup', payload: 1 };
+  const admit = (functions: string[]) => admitCalls([read(body)], Buffer.from(JSON.stringify(body)), functions);
+  expect(refusal(() => admit(['stew']))).toMatch(/^bad-request: kind must be one of .*, stew$/);
+  expect(() => admit(['soup'])).not.toThrow();
 });

@@ -1,7 +1,7 @@
 /** Parses task submissions: the body into tasks, the query into options. Every validation error has a code. */
 import { createHash } from 'node:crypto';
 import type { IncomingHttpHeaders } from 'node:http';
-import { exactJson, parseExactJson } from '../../algorithms/exact-json.ts';
+import { exactJson, parseExactJson } from '../../../shared/algorithms/exact-json.ts';
 import { checkOperation } from '../../algorithms/operation.ts';
 import { parseExpression } from '../../algorithms/expression.ts';
 import { readTraceparent } from '../../../shared/algorithms/trace-context.ts';

@@ -7,7 +7,7 @@
  *
  * DONE and DEAD are final; only an explicit redrive makes a DEAD one READY again.
  */
-import { parseExactJson } from '../../algorithms/exact-json.ts';
+import { parseExactJson } from '../../../shared/algorithms/exact-json.ts';
 import { isChunkKind } from '../../../shared/protocol/functions.ts';
 import type { LeaseToken } from '../../protocol/compute-messages.ts';
 import {

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { Agent, request, type IncomingMessage } from 'node:http';
 import type { Duplex, Readable } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
-import { openTunnel } from '../../protocol/tunnel.ts';
+import { openTunnel } from '../../tunnel.ts';
 
 const RETRY_MS = 100;
 /** A tunnel without traffic for this long is replaced, because its other end may have vanished. */

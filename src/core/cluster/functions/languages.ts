@@ -9,10 +9,3 @@ export function languageOf(file: string): FunctionLanguage {
 /** Code, or a list of dependencies. */
 export const isSourceFile = (file: string): boolean =>
   languageOf(file) !== 'executable' || /(?:^|\/)(?:package(?:-lock)?\.json|requirements\.txt|Dockerfile)$/.test(file);
-
-/** How a file holds inputs. */
-export function inputFormatOf(file: string): 'json-lines' | 'json' | 'table' | 'lines' {
-  if (/\.(?:jsonl|ndjson)$/i.test(file)) return 'json-lines';
-  if (/\.json$/i.test(file)) return 'json';
-  return /\.[ct]sv$/i.test(file) ? 'table' : 'lines';
-}

@@ -1,13 +1,18 @@
 /** Finds the table in a CSV file: its separator, its header below any title, and its rows. */
-import { CsvError, parse, type Options } from 'csv-parse/browser/esm/sync';
+import { CsvError, parse } from 'csv-parse/browser/esm/sync';
 import { formatBytes } from '../../shared/format.ts';
-import { HEAD_ROWS, headerOf } from './csv-header.ts';
+import {
+  DIALECT,
+  HEAD_CHARACTERS,
+  HEAD_ROWS,
+  headerOf,
+  LINE_END,
+  separatorOf,
+  type Separator,
+} from '../../shared/input/csv-layout.ts';
 import { ImportError } from './import-error.ts';
 import { namesKeyAndValue } from './record-fields.ts';
 
-/** A tie goes to the first: commas are common inside cells. */
-export const SEPARATORS = ['\t', ';', '|', ','] as const;
-export type Separator = (typeof SEPARATORS)[number];
 /** `headerLine` is null if the table has no header. */
 export type CsvLayout = { separator: Separator; headerLine: number | null };
 
@@ -19,22 +24,14 @@ export type CsvRow = { line: number; cells: string[]; written?: string[] };
 /** `head` has the rows that could be the header, and `skipped` those above it. */
 export type CsvTable = { layout: CsvLayout; head: CsvRow[]; skipped: CsvRow[]; header: string[]; rows: CsvRow[] };
 
-/** The header must be within this many characters of the start. */
-export const HEAD_CHARACTERS = 10_000;
 /** Several times the largest value in Base64. The parser needs seconds and gigabytes for a much longer row. */
 const ROW_BYTES_MAX = 2 * 1024 * 1024;
-const LINE_END = /\r\n|\r|\n/g;
-export const DIALECT: Options = {
-  record_delimiter: ['\r\n', '\n', '\r'],
-  relax_column_count: true,
-  relax_quotes: true,
-};
-
 /** Whatever `layout` leaves out is taken from the file. Throws an `ImportError` for broken quoting or a huge row. */
 export function readCsvTable(text: string, layout: Partial<CsvLayout>): CsvTable {
-  const { separator = separatorOf(text.slice(0, HEAD_CHARACTERS)), headerLine: chosen } = layout;
+  const { separator = separatorOf(text.slice(0, HEAD_CHARACTERS), namesKeyAndValue), headerLine: chosen } = layout;
   const all = parseCsv(text, separator);
-  const header = chosen === null ? undefined : (all.find(({ line }) => line === chosen) ?? headerOf(all));
+  const header =
+    chosen === null ? undefined : (all.find(({ line }) => line === chosen) ?? headerOf(all, namesKeyAndValue));
   const at = header === undefined ? -1 : all.indexOf(header);
   const rows = all.slice(at + 1);
   return {
@@ -80,17 +77,4 @@ type RawRow = { record: string[]; raw: string };
 function withSpaces(cells: readonly string[], raw: string, delimiter: Separator): string[] {
   const [plain = []] = parse(raw, { ...DIALECT, delimiter, skip_records_with_error: true });
   return cells.map((cell, at) => (plain[at]?.trim() === cell ? plain[at] : cell));
-}
-
-/** The separator of a line that names key and value, or else the one that gives the most rows the same width. */
-export function separatorOf(head: string): Separator {
-  const lines = head.split(LINE_END);
-  const named = SEPARATORS.find((separator) => lines.some((line) => namesKeyAndValue(line.split(separator))));
-  if (named !== undefined) return named;
-  const scores = SEPARATORS.map((delimiter) => {
-    const rows = parse(head, { ...DIALECT, delimiter, skip_records_with_error: true });
-    const byWidth = Map.groupBy(rows, (cells) => cells.length);
-    return Math.max(0, ...[...byWidth].map(([width, alike]) => (width > 1 ? alike.length : 0)));
-  });
-  return SEPARATORS[scores.indexOf(Math.max(...scores))] ?? ',';
 }

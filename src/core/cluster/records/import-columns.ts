@@ -1,5 +1,5 @@
 /** Maps the columns of an imported table to the fields of a record. */
-import { exactJson } from '#containers/cluster/algorithms/exact-json.ts';
+import { exactJson } from '#algorithms/exact-json.ts';
 import type { Cells, ImportTable } from './import-table.ts';
 import { fieldOf, isValueField, namesKeyAndValue, type Field } from './record-fields.ts';
 import { ENCODINGS } from './record-file.ts';

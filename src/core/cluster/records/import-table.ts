@@ -1,5 +1,5 @@
 /** Reads a CSV or JSON file as a table with named columns. */
-import { parseExactJson } from '#containers/cluster/algorithms/exact-json.ts';
+import { parseExactJson } from '#algorithms/exact-json.ts';
 import { readCsvTable, type CsvLayout, type CsvTable } from './csv-table.ts';
 import { ImportError } from './import-error.ts';
 

@@ -4,10 +4,10 @@
  * import detect edited rows.
  */
 import { crc32c } from '#containers/cluster/algorithms/crc32c.ts';
-import { exactJson, parseExactJson } from '#containers/cluster/algorithms/exact-json.ts';
+import { exactJson, parseExactJson } from '#algorithms/exact-json.ts';
+import { FORMULA } from '../../shared/chart/csv-text.ts';
 import { bytesOf, isJsonType, textOf } from './value-text.ts';
 
-const FORMULA = /^\s*[=+\-@＝＋－＠]/;
 const WHOLE_NUMBER = /^(?:0|[1-9]\d{0,14})$/;
 const TRUTH_VALUE = /^\s*(?:true|false|vrai|faux|verdadero|falso|wahr|falsch)\s*$/i;
 /** A spreadsheet will not mistake text longer than this for a date or a number. */

@@ -2,7 +2,7 @@
  * Turns the rows of an imported table into records: Orrery's own exports, even if a spreadsheet or converter has
  * rewritten them, and any other table.
  */
-import { exactJson } from '#containers/cluster/algorithms/exact-json.ts';
+import { exactJson } from '#algorithms/exact-json.ts';
 import { OrreryError } from '#protocol/errors.ts';
 import {
   BULK_RECORDS_MAX,

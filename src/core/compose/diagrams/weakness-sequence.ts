@@ -24,6 +24,7 @@ const FAULT_STARTS: Record<ReportedWeakness['fault'], Text> = {
   hung: ['{to} stops responding', '{to} cesse de répondre', '{to} deja de responder'],
   refused: ['{to} refuses connections', '{to} refuse les connexions', '{to} rechaza las conexiones'],
   cut: ['Calls to {to} are cut', 'Les appels vers {to} sont coupés', 'Las llamadas a {to} se cortan'],
+  frozen: ['a replica of {to} is frozen', 'une réplique de {to} est figée', 'una réplica de {to} está congelada'],
   restarted: ['{to} is restarted', '{to} est redémarré', '{to} se reinicia'],
   stop: ['{to} is about to be stopped', '{to} va être arrêté', '{to} va a detenerse'],
   kill: ['{to} is about to be killed', '{to} va être tué', '{to} va a ser matado'],

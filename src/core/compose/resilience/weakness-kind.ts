@@ -12,6 +12,7 @@ export type WeaknessKind =
   | 'crashes'
   | 'misleading-status'
   | 'no-timeout'
+  | 'no-failover'
   | 'drops-requests'
   | 'retry-storm'
   | 'health-check-lies'

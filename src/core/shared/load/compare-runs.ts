@@ -41,6 +41,8 @@ export type Comparison = {
   second: number;
   /** Number of runs that were left out because they are invalid or incomplete. */
   excluded: number;
+  /** Whether the runs differ in their load or its length, which may be the whole cause of a difference. */
+  isUnlike: boolean;
 };
 
 type ComparedRun = Pick<LoadRun, 'plan' | 'seconds' | 'state' | 'summary'>;
@@ -72,10 +74,12 @@ export function compareRuns(
   // Neighbouring blocks share a queue, so their interval is too narrow. It must also clear the range of `same`.
   const factorMin = units === 'blocks' ? SAME_WITHIN : 1;
   const overall = compareUnits(split(before), split(after), { quantile, random, failedMs, delayMs, factorMin });
-  const comparison: Comparison = { ...overall, units, excluded, period: null };
+  const isUnlike =
+    new Set([...before, ...after].map(({ plan }) => JSON.stringify([plan.loop, plan.durationMs]))).size > 1;
+  const comparison: Comparison = { ...overall, units, excluded, isUnlike, period: null };
   // A period counts only if it shows in the quantile of the whole run.
   const slower = slowerSetOf(overall);
-  if (units === 'runs' || overall.difference !== 'not-enough-data' || slower === null) return comparison;
+  if (units === 'runs' || isUnlike || overall.difference !== 'not-enough-data' || slower === null) return comparison;
   const [slow, fast] = slower === 'second' ? [after, before] : [before, after];
   const period = periodOf(timeline(slow, quantile, failedMs), timeline(fast, quantile, failedMs));
   if (period === null) return comparison;
@@ -124,11 +128,11 @@ function delayMsOf(runs: readonly ComparedRun[], quantile: number): number {
 function isComparable({ state, summary, plan, seconds }: ComparedRun): boolean {
   if (state !== 'finished' || summary === null || !areCountsExact(plan, summary.invalid)) return false;
   const { offered, measuredMs, coverage } = summary;
-  const gaps = workloadGaps(plan, seconds, { endedEarly: null, paused: coverage?.paused === true, measuredMs });
+  const gaps = workloadGaps(plan, seconds, { paused: false, ...coverage, endedEarly: null, measuredMs });
   return offered > 0 && gaps.length === 0 && outageMsIn(measured(seconds, plan)) === 0 && !isMostlyRedirects(summary);
 }
 
-type Overall = Omit<Comparison, 'units' | 'excluded' | 'period'>;
+type Overall = Omit<Comparison, 'units' | 'excluded' | 'isUnlike' | 'period'>;
 
 const NO_ESTIMATE = { ratio: null, low: null, high: null, p: null };
 

@@ -5,7 +5,7 @@ import type { LoadPlan } from './load-plan.ts';
 import type { LoadSecond } from './load-second.ts';
 
 /** Interruptions of a run, which its measurements alone do not reveal. */
-export type Interruptions = { endedEarly: 'stopped' | 'target-closed' | null; paused: boolean };
+export type Interruptions = { endedEarly: 'stopped' | 'target-closed' | null; paused: boolean; isRateChanged?: true };
 
 export const UNINTERRUPTED: Interruptions = { endedEarly: null, paused: false };
 
@@ -21,6 +21,7 @@ export type LoadCoverage = Interruptions & {
 export type InconclusiveReason =
   | NonNullable<Interruptions['endedEarly']>
   | 'paused'
+  | 'rate-changed'
   | 'shape-not-reached'
   | 'generator-stalled'
   | 'no-requests'
@@ -34,12 +35,13 @@ const STALLED_RATIO_MAX = 0.1;
 export function workloadGaps(
   plan: LoadPlan,
   seconds: readonly LoadSecond[],
-  { endedEarly, paused, measuredMs }: Interruptions & { measuredMs: number },
+  { endedEarly, paused, isRateChanged, measuredMs }: Interruptions & { measuredMs: number },
 ): InconclusiveReason[] {
   const gaps: InconclusiveReason[] = [];
   if (endedEarly !== null) gaps.push(endedEarly);
   // A paused run cannot pass, because a pause lets an overloaded target drain its queue.
   if (paused) gaps.push('paused');
+  if (isRateChanged) gaps.push('rate-changed');
   // Count the warm-up requests too, because the request limit includes them.
   const offered = seconds.reduce((sum, row) => sum + row.offered, 0);
   if (offered >= (plan.requestsMax ?? Infinity) && measuredMs < shapeEndMs(plan)) gaps.push('shape-not-reached');

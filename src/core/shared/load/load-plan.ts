@@ -20,6 +20,8 @@ export const PLAN_LIMITS = {
   thresholdsMax: 10,
   retriesMax: 10,
   bodyBytesMax: 3 * 1_048_576,
+  inputsMax: 200_000,
+  inputCharactersMax: 20_000_000,
 } as const;
 
 export const PLAN_DEFAULTS = {

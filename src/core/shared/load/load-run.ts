@@ -4,6 +4,7 @@ import type { LoadPlan } from './load-plan.ts';
 import type { LoadSecond } from './load-second.ts';
 import type { LoadSummary } from './load-summary.ts';
 import { formatDuration } from '../format.ts';
+import type { SweepStep } from '../sweep/sweep.ts';
 import { describeTarget, formatShape } from './plan-text.ts';
 
 /**
@@ -37,7 +38,24 @@ export type LoadRunHead = {
    * How many of the records that the run wrote were deleted afterwards, and how many remain. Absent if it wrote none.
    */
   cleanedUp?: { deleted: number; left: number };
+  /** The requests that each container of a project got, including the warm-up's. */
+  served?: ServerRequests[];
+  /** The load of this machine while the run was measured. */
+  machine?: MachineLoad;
+  /** Set if the run is a step of a sweep. */
+  step?: SweepStep;
 };
+
+/** `requests` is null if the server's traffic was not captured. `isEntry`: the load was sent to it. */
+export type ServerRequests = {
+  server: string;
+  service: string;
+  requests: number | null;
+  isEstimate?: true;
+  isEntry?: true;
+};
+
+export type MachineLoad = { cores: number; busyRatio: number };
 
 export type LoadMark = Pick<JournalEvent, 'seq' | 'atMs' | 'body'>;
 
@@ -76,6 +94,7 @@ export const isOver = (state: LoadRunState): boolean =>
   state === 'finished' || state === 'stopped' || state === 'failed';
 
 const MARKS: ReadonlySet<string> = new Set<JournalBody['type']>([
+  'load-rate-changed',
   'node-wanted',
   'node-ready',
   'node-not-ready',

@@ -109,6 +109,9 @@ const HEAT_LOW_US = 128;
 export const heatRowOf = (ms: number): number =>
   Math.min(HEAT_ROWS, Math.max(0, Math.log2((ms * 1_000) / HEAT_LOW_US) * HEAT_PER_OCTAVE));
 
+/** The latency in ms at which a heat map row begins. */
+export const heatRowMs = (row: number): number => (HEAT_LOW_US * 2 ** (row / HEAT_PER_OCTAVE)) / 1_000;
+
 export const heatRowOfBucket = (bucket: number): number =>
   Math.min(HEAT_ROWS - 1, Math.floor(heatRowOf(bucketUpperUs(bucket) / 1_000)));
 

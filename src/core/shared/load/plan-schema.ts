@@ -66,6 +66,8 @@ const target = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('sync'), work }),
   /** Submits tasks and waits only until each is stored durably in the queue. */
   z.strictObject({ kind: z.literal('durable'), work }),
+  /** Calls a loaded function and waits for its result. `payload` is JSON, and may have placeholders. If it is empty, it is `{input}`, or else `{n}`. */
+  z.strictObject({ kind: z.literal('function'), name: z.string().min(1).max(64), payload: z.string().max(65_536) }),
   /** Writes or reads the run's own records. A read test creates them first; they are deleted at the end. */
   z.strictObject({
     kind: z.literal('record'),
@@ -109,6 +111,10 @@ export const loadPlan = z.strictObject({
   inFlightMax: z.number().int().min(1).max(PLAN_LIMITS.inFlightMax),
   /** Ends the run after this many requests; null: no limit. */
   requestsMax: z.number().int().min(1).nullable(),
+  /** The path of a file whose values fill the placeholders of the request. */
+  inputs: z.string().min(1).max(4_096).exactOptional(),
+  /** The `{n}` of the first request, if it is not 1. */
+  firstNumber: z.number().int().min(1).exactOptional(),
   seed: z.string().min(1).max(100),
   /** Open loop: how many times a failed request is retried, without backoff. Each attempt counts as a request. */
   retries: z.number().int().min(0).max(PLAN_LIMITS.retriesMax).exactOptional(),

@@ -150,7 +150,7 @@ const RECORD_DEFAULTS = { keys: 1_000, valueBytes: 100 };
 /** Matches an IPv6 address without brackets, which is ambiguous because its last group could be a port. */
 const UNBRACKETED = /^(?:https?:\/\/)?[\da-f]*:[\da-f]*:[\da-f:]*(?:[/?#]|$)/;
 
-/** Parses a load target: `sync`, `durable`, `record`, `record-get` or an HTTP address. */
+/** Parses a load target: `sync`, `durable`, `record`, `record-get`, `function:NAME` or an HTTP address. */
 export function parseTarget(
   text: string,
   http: Omit<Extract<LoadTarget, { kind: 'http' }>, 'kind' | 'url'>,
@@ -160,12 +160,15 @@ export function parseTarget(
   if (name === 'sync' || name === 'durable') return { kind: name, work };
   if (name === 'record') return { kind: 'record', action: 'put', ...RECORD_DEFAULTS };
   if (name === 'record-get') return { kind: 'record', action: 'get', ...RECORD_DEFAULTS };
+  const [, called] = /^function:\s*(.+)$/i.exec(text.trim()) ?? [];
+  if (called !== undefined) return { kind: 'function', name: called, payload: http.body ?? '' };
   const url = parseAddress(text);
   if (url === null && UNBRACKETED.test(name))
     return throwUsageError(
       `${text} can be read in two ways; write an IPv6 address in brackets, like http://[fd00::1]:8080`,
     );
-  if (url === null) return throwUsageError(`${text} is not a target; use sync, durable, record, record-get or a URL`);
+  if (url === null)
+    return throwUsageError(`${text} is not a target; use sync, durable, record, record-get, function:NAME or a URL`);
   return { kind: 'http', url, ...http };
 }
 
@@ -234,6 +237,8 @@ export function describeTarget(target: LoadTarget): string {
       return target.work === null
         ? target.kind
         : `${target.kind} (${formatDuration(target.work.serviceMs)}, ${target.work.distribution})`;
+    case 'function':
+      return `function:${target.name}`;
     case 'record':
       return target.action === 'put' ? 'record' : 'record-get';
     case 'http':

@@ -1,5 +1,6 @@
 /** Redacts the secrets in a load test's plan before it goes into the journal, the history or a report. */
 import type { HttpHeaders, LoadPlan } from './load-plan.ts';
+import { keepingPlaceholders } from './request-template.ts';
 
 const SECRET_HEADER = /^cookie$|auth(?!ority)|(api|access|private)[-_]?key|token|secret|passw|session|signature/i;
 /** Placeholder for a redacted header. */
@@ -16,7 +17,7 @@ export function withoutSecrets(plan: LoadPlan): LoadPlan {
   const { username, password } = new URL(target.url);
   // Credentials in the URL are sent as an Authorization header, so record that header as redacted.
   if (username !== '' || password !== '') headers['Authorization'] = REDACTED;
-  return { ...plan, target: { ...target, url: withoutCredentials(target.url), headers } };
+  return { ...plan, target: { ...target, url: keepingPlaceholders(target.url, withoutCredentials), headers } };
 }
 
 /** Names of the headers and URL parameters that were redacted in a saved plan. */

@@ -1,8 +1,8 @@
 /** Writes a load test's report as a self-contained HTML file. */
 import { digits, fixed, formatDuration } from '../format.ts';
 import type { LoadMark, LoadRun } from './load-run.ts';
-import { pointsOf, secondAt, secondsPerPoint, wholeSeconds } from './load-series.ts';
-import { basisOf, type LoadSummary } from './load-summary.ts';
+import { secondAt } from './load-series.ts';
+import type { LoadSummary } from './load-summary.ts';
 import { describeTarget, formatShape, formatThreshold } from './plan-text.ts';
 import {
   coverageText,
@@ -15,11 +15,12 @@ import {
   percentileText,
   PERCENTILE_NAMES,
 } from './report-numbers.ts';
-import { type Chart, chartSvg, escapeText, htmlPage, type ReportLine, section, table } from '../html-page.ts';
+import type { Figure, FigureMark } from '../chart/figure.ts';
+import { figureSvg } from '../chart/figure-svg.ts';
+import { escapeText, htmlPage, section, table } from '../html-page.ts';
+import { runFigures } from './run-figures.ts';
+import { servedFigure } from './served-by.ts';
 import { type ReportTranslate, reportInEnglish } from './report-texts.ts';
-
-const POINTS_MAX = 600;
-const COLOURS = ['#5f95f0', '#b07cf0', '#e0952b', '#d9534f'];
 
 type ReportOptions = {
   translate?: ReportTranslate;
@@ -34,12 +35,14 @@ export function reportHtml(
   { translate: t = reportInEnglish, describeMark = plainMark, formatTime }: ReportOptions,
 ): string {
   const { summary } = run;
+  const served = servedFigure(run, t);
   const body = [
     `<h1>${escapeText(run.name)}</h1>`,
     verdictHtml(run, t),
     run.note === '' ? '' : section(t('note'), `<p>${escapeText(run.note)}</p>`),
     summary === null ? '' : resultHtml(run, summary, t),
     section(t('over-time'), chartsHtml(run, t, marksOf(run, describeMark))),
+    served === null ? '' : figureHtml(served),
     section(t('title'), planTable(run, t, formatTime)),
     run.marks.length === 0 ? '' : section(t('happened'), marksTable(run, describeMark)),
   ];
@@ -122,7 +125,11 @@ function workersTable({ workers }: LoadSummary, t: ReportTranslate): string {
   return section(t('workers'), table([t('worker'), t('ok'), 'p50', 'p95', 'p99'], rows));
 }
 
-function planTable({ plan, startedAtMs }: LoadRun, t: ReportTranslate, formatTime: (atMs: number) => string): string {
+export function planTable(
+  { plan, startedAtMs }: LoadRun,
+  t: ReportTranslate,
+  formatTime: (atMs: number) => string,
+): string {
   const { loop } = plan;
   const arrival =
     loop.kind === 'open'
@@ -157,42 +164,18 @@ function marksTable(run: LoadRun, describeMark: (mark: LoadMark) => string): str
 }
 
 export function plainMark({ body }: Pick<LoadMark, 'body'>): string {
+  if (body.type === 'load-rate-changed') return `${body.rate}/s`;
   if (body.type === 'monitor-event')
     return 'node' in body.event ? `${body.event.type} ${body.event.node}` : body.event.type;
   return 'node' in body ? `${body.type} ${body.node}` : body.type;
 }
 
-const marksOf = (run: LoadRun, describeMark: (mark: LoadMark) => string): Chart['marks'] =>
-  run.marks.map((mark) => ({ second: secondAt(run.seconds, mark.atMs), label: describeMark(mark) }));
+export const marksOf = (run: LoadRun, describeMark: (mark: LoadMark) => string = plainMark): FigureMark[] =>
+  run.marks.map((mark) => ({ x: secondAt(run.seconds, mark.atMs), label: describeMark(mark) }));
 
-export function chartsHtml(run: LoadRun, t: ReportTranslate, marks: Chart['marks']): string {
-  const quantiles = [0.5, 0.95, 0.99];
-  const rows = wholeSeconds(run.seconds);
-  const points = pointsOf(rows, { quantiles, step: secondsPerPoint(rows.length, POINTS_MAX) });
-  const seconds = points.map((point) => point.second);
-  const colour = (index: number) => COLOURS[index % COLOURS.length] ?? '#888';
-  const rates: ReportLine[] = [
-    { name: t('offered'), colour: '#888', values: points.map((point) => point.offered), dash: '4 3' },
-    { name: t('ok'), colour: colour(0), values: points.map((point) => point.ok) },
-    { name: t('failed'), colour: colour(3), values: points.map((point) => point.errors + point.notSent) },
-  ];
-  const basis = basisOf(run.plan);
-  const latencies: ReportLine[] = quantiles.map((q, index) => ({
-    name: `p${q * 100}`,
-    colour: colour(index),
-    values: points.map((point) => point[basis][index] ?? null),
-  }));
-  const limits = run.plan.thresholds.flatMap((limit) =>
-    limit.metric === 'latency' ? [{ value: limit.limitMs, label: formatThreshold(limit) }] : [],
-  );
-  const legend = (lines: ReportLine[]) =>
-    `<p class="legend">${lines.map((line) => `<span><i style="background:${line.colour}"></i>${escapeText(line.name)}</span>`).join('')}</p>`;
-  return [
-    `<h3>${escapeText(t('requests-chart'))}</h3>`,
-    legend(rates),
-    chartSvg({ label: t('requests-chart'), seconds, lines: rates, log: false, limits: [], marks }),
-    `<h3>${escapeText(t('latency-chart'))}</h3>`,
-    legend(latencies),
-    chartSvg({ label: t('latency-chart'), seconds, lines: latencies, log: true, limits, marks }),
-  ].join('\n');
-}
+export const figureHtml = (figure: Figure): string => `<figure>${figureSvg(figure)}</figure>`;
+
+export const chartsHtml = (run: LoadRun, t: ReportTranslate, marks: readonly FigureMark[]): string =>
+  Object.values(runFigures(run, t, marks))
+    .map(figureHtml)
+    .join('\n');

@@ -90,19 +90,18 @@ export const PERCENTILE_NAMES = [
 /**
  * Returns the ways of measuring latency that are shown for a run. An open loop has four: from the scheduled time
  * (`intended`), from the send time (`service`), as a closed loop would have measured it (`naive`), and `naive`
- * corrected for coordinated omission. A closed loop has no schedule, so it shows only `service` and `corrected`.
+ * corrected for coordinated omission. A closed loop has no schedule, and so nothing to correct by: it shows only `service`.
  */
 export function latencyViews(
   plan: LoadPlan,
   { intended, service, naive, naiveCorrected }: LoadSummary,
 ): { view: 'intended' | 'service' | 'naive' | 'corrected'; values: Percentiles }[] {
-  const corrected = { view: 'corrected', values: naiveCorrected } as const;
-  if (!isOpen(plan)) return [{ view: 'service', values: service }, corrected];
+  if (!isOpen(plan)) return [{ view: 'service', values: service }];
   return [
     { view: 'intended', values: intended },
     { view: 'service', values: service },
     { view: 'naive', values: naive },
-    corrected,
+    { view: 'corrected', values: naiveCorrected },
   ];
 }
 

@@ -70,6 +70,11 @@ export const REPORT_TEXTS = {
     'Le test a été mis en pause, ce qui a permis à la cible de rattraper son retard.',
     'La prueba se pausó, lo que permitió al objetivo ponerse al día.',
   ],
+  'inconclusive-rate-changed': [
+    'The rate was changed, so the thresholds were not tested at the planned load.',
+    'Le débit a été modifié : les seuils n’ont donc pas été testés à la charge prévue.',
+    'Se cambió la tasa, así que los umbrales no se probaron con la carga prevista.',
+  ],
   'inconclusive-shape-not-reached': [
     'The request limit ended the test before its shape was complete.',
     'La limite de requêtes a mis fin au test avant la fin de sa forme.',
@@ -211,9 +216,23 @@ export const REPORT_TEXTS = {
   'over-time': ['Over time', 'Dans le temps', 'En el tiempo'],
   'requests-chart': ['Requests per second', 'Requêtes par seconde', 'Peticiones por segundo'],
   'latency-chart': [
-    'Latency of successful requests, ms (log)',
-    'Latence des requêtes réussies, ms (log)',
-    'Latencia de las peticiones correctas, ms (log)',
+    'Latency of successful requests',
+    'Latence des requêtes réussies',
+    'Latencia de las peticiones correctas',
+  ],
+  throughput: ['Throughput', 'Débit', 'Rendimiento'],
+  'run-time': ['Time since the warm-up (s)', 'Temps depuis la mise en route (s)', 'Tiempo desde el calentamiento (s)'],
+  server: ['Server', 'Serveur', 'Servidor'],
+  'served-chart': ['Requests per server', 'Requêtes par serveur', 'Peticiones por servidor'],
+  'served-note': [
+    'With the warm-up, without health checks',
+    'Avec la mise en route, sans les health checks',
+    'Con el calentamiento, sin los health checks',
+  ],
+  'served-estimated': [
+    'Estimated; with the warm-up, without health checks',
+    'Estimation ; avec la mise en route, sans les health checks',
+    'Estimación; con el calentamiento, sin los health checks',
   ],
   tunnel: [
     'Requests go through a tunnel (a Kubernetes port forward). Latency and throughput include it.',

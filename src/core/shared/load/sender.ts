@@ -29,6 +29,8 @@ export type Sender = {
   tick(): void;
   ended(slot: number, error: string | null, worker: string | null): void;
   stop(): void;
+  /** Replaces an open loop's rate and shape for the rest of the run. */
+  setRate(rate: number): void;
   /** When the next request is due, on the clock of `nowMs`; Infinity if none is scheduled. */
   nextDueMs(): number;
   /** Whether no more requests will be sent. */
@@ -52,7 +54,7 @@ type Common = { options: SenderOptions; clock: RunClock; recorder: SecondRecorde
 
 function openLoop({ options, clock, recorder, flights }: Common, load: Extract<LoadPlan['loop'], { kind: 'open' }>) {
   const { plan, random, nowMs, send } = options;
-  const arrivals: Arrivals = createArrivals({ load, durationMs: plan.durationMs, warmupMs: plan.warmupMs, random });
+  let arrivals: Arrivals = createArrivals({ load, durationMs: plan.durationMs, warmupMs: plan.warmupMs, random });
   const requestsMax = plan.requestsMax ?? Infinity;
   const { retries = 0 } = plan;
   /** Remaining retries of each in-flight request, indexed by its slot in `flights`. */
@@ -60,6 +62,7 @@ function openLoop({ options, clock, recorder, flights }: Common, load: Extract<L
   /** Run time of the next arrival; Infinity once the run is over or stopped. */
   let due = arrivals();
   let offered = 0;
+  let isStopped = false;
   const isExhausted = (): boolean => due === Infinity || offered >= requestsMax;
 
   /** Sends a request that was due at run time `dueMs`. At the in-flight limit, counts it as not sent instead. */
@@ -99,6 +102,15 @@ function openLoop({ options, clock, recorder, flights }: Common, load: Extract<L
     },
     stop(): void {
       due = Infinity;
+      isStopped = true;
+    },
+    setRate(rate: number): void {
+      if (isStopped) return;
+      const fromMs = clock.runMs(nowMs());
+      const shape = { kind: load.shape.kind === 'constant' ? 'constant' : 'poisson' } as const;
+      const rest = createArrivals({ load: { rate, shape }, durationMs: plan.durationMs - fromMs, warmupMs: 0, random });
+      arrivals = () => fromMs + rest();
+      due = arrivals();
     },
     nextDueMs: () => (clock.paused ? Infinity : due + clock.offsetMs),
     exhausted: isExhausted,
@@ -201,6 +213,7 @@ function closedLoop(
     stop(): void {
       stopped = true;
     },
+    setRate: (): void => undefined,
     nextDueMs(): number {
       if (clock.paused) return Infinity;
       const next = Math.min(thinking[heads.thinking] ?? Infinity, recovering[heads.recovering] ?? Infinity);

@@ -14,8 +14,6 @@ import {
 } from './result-text.ts';
 import type { ScenarioEntry, ScenarioResult } from './scenario-result.ts';
 
-const CROWDED_MS = 300;
-
 /** Renders the report. `formatTime` formats a wall-clock time for the reader's locale. */
 export function scenariosHtml(
   results: readonly (ScenarioResult & { file: string })[],
@@ -35,16 +33,7 @@ function scenarioHtml(result: ScenarioResult & { file: string }, formatTime: (at
     entry.kind === 'step' ? String(entry.number) : '',
     entry.text,
   ]);
-  const markedEntries = entries.filter(({ kind }) => kind !== 'event');
-  const marks = markedEntries.map((entry, index) => {
-    // Omit the step number of a chart marker that closely follows the previous one, because there is no room for it.
-    const isCrowded = entry.runMs - (markedEntries[index - 1]?.runMs ?? -Infinity) < CROWDED_MS;
-    return {
-      second: entry.runMs / 1_000,
-      label: entry.text,
-      ...(entry.kind === 'step' && !isCrowded && { number: entry.number }),
-    };
-  });
+  const marks = entries.flatMap(({ kind, runMs, text }) => (kind === 'event' ? [] : { x: runMs / 1_000, label: text }));
   const zeroMs = timeline[0] === undefined ? startedAtMs : timeline[0].atMs - timeline[0].runMs;
   const violations = guarantees.flatMap(({ name: guarantee, violation }) => {
     if (violation === null) return [];

@@ -117,6 +117,7 @@ export type JournalBody =
   | { type: 'external-steps'; steps: ExternalStep[]; dropped: number }
   | { type: 'request-sent'; request: UserRequest }
   | { type: 'load-started'; run: string; name: string; by: Actor }
+  | { type: 'load-rate-changed'; run: string; rate: number }
   | {
       type: 'load-finished';
       run: string;

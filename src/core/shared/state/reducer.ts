@@ -82,6 +82,7 @@ function applyEvent(snapshot: ClusterSnapshot, { body, atMs }: JournalEvent): Cl
     case 'store-split-brain-ended':
     case 'store-no-leader':
     case 'load-started':
+    case 'load-rate-changed':
     case 'load-finished':
     case 'cluster-kept':
     case 'volumes-lost':

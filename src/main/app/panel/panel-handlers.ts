@@ -56,6 +56,7 @@ import { ResilienceService } from '../../compose/resilience/resilience-service.t
 import { CopyService } from '../../compose/sandbox/copy/copy-service.ts';
 import { storeHandlers } from '../../compose/store-client/store-handlers.ts';
 import type { ScenarioService } from '../../shared/scenario/scenario-service.ts';
+import type { SweepService } from '../../shared/sweep/sweep-service.ts';
 import type { Journal } from '../../shared/store/journal.ts';
 import type { Store } from '../../shared/store/store.ts';
 import type { PanelWeather } from '../../cluster/weather/panel-weather.ts';
@@ -90,6 +91,7 @@ export type PanelServices = {
   exportFiles(request: ExportRequest): Promise<ExportedFile[]>;
   weather: PanelWeather;
   loads: LoadRunner;
+  sweeps: SweepService;
   demo: DemoTraffic;
   tourRecords: TourRecords;
   latency: LatencyService;
@@ -159,7 +161,8 @@ export function panelHandlers(services: PanelServices): Handlers {
     'demo.set': ({ isOn }) => services.demo.set(isOn),
     'demo.records': ({ count }, signal) =>
       services.tourRecords.hold(clusters.session.control('master').base, count, signal),
-    ...loadHandlers(services.loads, store),
+    ...loadHandlers(services.loads, services.sweeps, store),
+    ...services.sweeps.handlers,
     ...faultHandlers(services.faults),
     ...storeHandlers(services.projects),
     ...scenarios.handlers,

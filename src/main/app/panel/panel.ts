@@ -38,7 +38,7 @@ import { FaultService } from '../../shared/faults/fault-service.ts';
 import { createLeaseHolder } from '../../shared/faults/pause-lease.ts';
 import { exportCluster } from '../../cluster/export/export-cluster.ts';
 import { FunctionService } from '../../cluster/functions/function-service.ts';
-import { panelLoadRunner } from '../../shared/load/load-handlers.ts';
+import { openLoads } from './panel-loads.ts';
 import type { OpenSystem } from '../../shared/system/open-system.ts';
 import { panelHandlers, type PanelServices } from './panel-handlers.ts';
 import { ScenarioService } from '../../shared/scenario/scenario-service.ts';
@@ -169,15 +169,15 @@ async function openServices(options: PanelOptions, home: Home, onEnd: (close: ()
   onEnd(() => weather.mirror.close());
   const doctor = createDoctor((cancellation) => examineWith(options, home, engineFor, clusters, cancellation));
   onEnd(() => doctor.close());
-  const exportFiles = (request: ExportRequest) => exportCluster(request, { docker, running: clusters.file, settings });
-  const loads = panelLoadRunner({ clusters, journal, store, clock });
-  onEnd(() => loads.close().then(() => store.request('loads', 'purge')));
+  const connect = () => localClient(handlers, 'scenario');
+  const loadTests = await openLoads({ ...shared, projects, store }, connect);
+  onEnd(() => loadTests.loads.close().then(() => store.request('loads', 'purge')));
   const demo = await openDemoTraffic({ ...shared, store });
   onEnd(() => demo.close());
   const system = openSystems(options, home, engineFor, { ...shared, projects });
   const { faults } = system;
   onEnd(() => faults.close());
-  const scenarios = new ScenarioService(() => localClient(handlers, 'scenario'), scenarioProjects);
+  const scenarios = new ScenarioService(connect, scenarioProjects);
   const functions = new FunctionService({
     clusters,
     home: home.folder,
@@ -186,9 +186,10 @@ async function openServices(options: PanelOptions, home: Home, onEnd: (close: ()
   onEnd(() => functions.close());
   await projects.takeOver(previousPanel);
   isOpen = true;
-  const services = { ...shared, ...system, projects, store, exportFiles, loads, docker, weather, latency, scenarios };
+  const services = { ...shared, ...system, ...loadTests, projects, store, docker, weather, latency, scenarios };
   const handlers: Handlers = panelHandlers({
     ...services,
+    exportFiles: (request) => exportCluster(request, { docker, running: clusters.file, settings }),
     host: { host: options.host, version: manifest.version, platform: process.platform, dataFolder: home.folder },
     desktop: options,
     functions,
@@ -214,12 +215,11 @@ async function openHistory(options: PanelOptions, home: Home, onEnd: (close: () 
 }
 
 /** Stops all activity before shutdown. */
-async function stopActivity({
-  scenarios,
-  functions,
-  faults,
-  loads,
-}: Pick<PanelServices, 'scenarios' | 'functions' | 'faults' | 'loads'>): Promise<void> {
+async function stopActivity(
+  services: Pick<PanelServices, 'sweeps' | 'scenarios' | 'functions' | 'faults' | 'loads'>,
+): Promise<void> {
+  const { sweeps, scenarios, functions, faults, loads } = services;
+  await sweeps.close();
   await scenarios.close();
   await functions.close();
   // Ignore failures: a fault that cannot be healed ends with the cluster, or at the latest when its lease expires.

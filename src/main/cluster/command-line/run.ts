@@ -1,9 +1,5 @@
 /** The `run` command, which calls a user's function with each input. */
-import { createReadStream, createWriteStream } from 'node:fs';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { pipeline } from 'node:stream/promises';
 import type { Command } from 'commander';
 import { OrreryError, ReportedError } from '#protocol/errors.ts';
 import type { Client, ClusterOptions } from '#contract/contract.ts';
@@ -15,7 +11,7 @@ import { hostPanel, printProgress } from '../../shared/command-line/hosted-panel
 import { kubernetesFlags } from '../../shared/command-line/kubernetes-flags.ts';
 import { withPanelOr } from '../../shared/command-line/panel-client.ts';
 import type { CommandPorts, RunAction } from '../../shared/command-line/ports.ts';
-import { checkOutputs } from '../../shared/command-line/user-files.ts';
+import { checkOutputs, withInputFile } from '../../shared/command-line/user-files.ts';
 import { withEngineOptions } from './cluster-options.ts';
 import { functionRequestOf, parsePoolSize, withFunctionOptions, type FunctionFlags } from './function-options.ts';
 import { openResults } from './results-file.ts';
@@ -85,7 +81,6 @@ function requestOf(file: string, inputs: RunRequest['inputs'], flags: RunFlags):
   };
 }
 
-/** Standard input and pipes are copied to a file, which a panel in another process can read. */
 async function withInputs(
   paths: string[],
   file: string | undefined,
@@ -93,15 +88,7 @@ async function withInputs(
 ): Promise<ExitCode> {
   if (paths.length > 0 === (file !== undefined)) throw usage('Give the inputs either as paths or with --inputs');
   if (file === undefined) return use({ paths, folder: process.cwd() });
-  if (file !== '-' && !/^\/(?:dev|proc)\/(?!shm\/)/.test(file)) return use({ file: path.resolve(file) });
-  const folder = await mkdtemp(path.join(tmpdir(), 'orrery-input-'));
-  try {
-    const copy = path.join(folder, 'stdin');
-    await pipeline(file === '-' ? process.stdin : createReadStream(file), createWriteStream(copy));
-    return await use({ file: copy });
-  } finally {
-    await rm(folder, { recursive: true, force: true });
-  }
+  return withInputFile(file, (readable) => use({ file: readable }));
 }
 
 /** Uses the running Orrery, or else is one for as long as it has runs. */

@@ -1,5 +1,5 @@
 /** The `scale` command: changes the settings of the worker autoscaler and prints its status. */
-import { Argument, type Command, InvalidArgumentError, Option } from 'commander';
+import { type Command, InvalidArgumentError, Option } from 'commander';
 import {
   autoscalerBody,
   type AutoscalerChange,
@@ -7,8 +7,10 @@ import {
   SCALING_POLICIES,
   type ScalingPolicy,
 } from '#protocol/autoscaler.ts';
-import { parseDuration, parseNumber } from '#core/shared/input/parse-values.ts';
-import { callPanel } from '../../shared/command-line/panel-client.ts';
+import { parseDuration, parseNumber, throwUsageError } from '#core/shared/input/parse-values.ts';
+import { REPLICAS_MAX, scaleService } from '../../shared/command-line/scale-service.ts';
+import { wholeNumber } from '../../shared/command-line/whole-number.ts';
+import { callPanel, withPanel } from '../../shared/command-line/panel-client.ts';
 import type { RunAction } from '../../shared/command-line/ports.ts';
 
 type Options = {
@@ -28,8 +30,9 @@ Policies: erlang-c (queueing model), fixed (always the minimum), grow, grow-shri
 export function addScaleCommand(program: Command, act: RunAction): void {
   program
     .command('scale')
-    .description('turn the worker autoscaler on or off, and set its parameters')
-    .addArgument(new Argument('[switch]', 'on or off').choices(['on', 'off']))
+    .description("turn the worker autoscaler on or off and set its parameters, or scale a project's service")
+    .argument('[switch]', "on or off, or a project's service")
+    .argument('[replicas]', "the service's number of replicas", wholeNumber(0, REPLICAS_MAX))
     .addOption(new Option('--policy <name>', 'scaling policy').choices(SCALING_POLICIES))
     .option(
       '--threshold <time>',
@@ -42,10 +45,15 @@ export function addScaleCommand(program: Command, act: RunAction): void {
     .option('--shrink-after <time>', 'scale-down delay', validatedParser('shrinkAfterMs', parseDuration))
     .option('--json', 'print the status of the autoscaler as JSON')
     .addHelpText('after', HELP)
-    .action((toggle: 'on' | 'off' | undefined, { threshold, min, max, shrinkAfter, json, ...unrenamed }: Options) => {
+    .action((toggle: string | undefined, replicas: number | undefined, options: Options) => {
+      const { threshold, min, max, shrinkAfter, json, ...unrenamed } = options;
+      if (toggle !== undefined && replicas !== undefined)
+        return act((ports) => withPanel(ports.home, (client) => scaleService(client, ports, toggle, () => replicas)));
+      if (toggle !== undefined && toggle !== 'on' && toggle !== 'off')
+        throwUsageError(`${toggle} is neither on nor off; a service also needs its number of replicas`);
       const renamed = { thresholdMs: threshold, minimum: min, maximum: max, shrinkAfterMs: shrinkAfter };
       // If the user gave neither `on` nor `off`, `enabled` is undefined and the setting stays unchanged.
-      const enabled = toggle && toggle === 'on';
+      const enabled = toggle === undefined ? undefined : toggle === 'on';
       const specified = Object.entries({ enabled, ...unrenamed, ...renamed }).filter(
         ([, value]) => value !== undefined,
       );

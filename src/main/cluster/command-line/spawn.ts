@@ -2,8 +2,8 @@
  * The `spawn`, `kill` and `respawn` commands. Each sends its request and then waits for the effect. It first reads the
  * journal's position (`seq`), so that no event caused by the request is missed.
  */
-import { Argument, type Command } from 'commander';
-import { SPAWNABLE_ROLES, type SpawnableRole } from '#protocol/roles.ts';
+import type { Command } from 'commander';
+import { SPAWNABLE_ROLES } from '#protocol/roles.ts';
 import { WORKERS_MAX } from '#contract/names.ts';
 import { parseNames } from '#core/shared/input/parse-values.ts';
 import { OrreryError } from '#protocol/errors.ts';
@@ -13,6 +13,7 @@ import { type NodeReport, reportNode } from '../../shared/command-line/cluster-r
 import { describeRejectedNodes, EXIT, type ExitCode } from '../../shared/command-line/exit.ts';
 import { withPanel } from '../../shared/command-line/panel-client.ts';
 import type { RunAction, CommandPorts } from '../../shared/command-line/ports.ts';
+import { scaleService } from '../../shared/command-line/scale-service.ts';
 import { throwIfFailed, waitFor } from '../../shared/system/wait-for.ts';
 import { wholeNumber } from '../../shared/command-line/whole-number.ts';
 
@@ -20,14 +21,17 @@ export function addNodeCommands(program: Command, act: RunAction): void {
   program
     .command('spawn')
     .description('start more nodes and wait until they are ready')
-    .addArgument(new Argument('<role>', `one of: ${SPAWNABLE_ROLES.join(', ')}`).choices(SPAWNABLE_ROLES))
+    .argument('<role>', `${SPAWNABLE_ROLES.join(', ')}, or a project's service`)
     .argument('[n]', 'number of nodes', wholeNumber(1, WORKERS_MAX), 1)
     .option('--host <name>', 'place the nodes on this host (home: this machine)')
     .option('--json', 'print the new nodes as JSON')
-    .action((role: SpawnableRole, count: number, { host, json }: { host?: string; json?: true }) =>
+    .action((name: string, count: number, { host, json }: { host?: string; json?: true }) =>
       act((ports) =>
         withPanel(ports.home, async (client) => {
-          const { seq } = await client.call('cluster.picture', undefined);
+          const { seq, project } = await client.call('cluster.picture', undefined);
+          const role = SPAWNABLE_ROLES.find((known) => known === name);
+          if (project !== null || role === undefined)
+            return scaleService(client, ports, name, (present) => present + count);
           const { nodes } = await client.call('nodes.spawn', { role, count, host });
           const reports = await untilReady(client, seq, nodes);
           ports.stdout(json ? `${JSON.stringify({ nodes: reports })}\n` : tabulate(reports));

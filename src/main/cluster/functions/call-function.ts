@@ -1,5 +1,5 @@
 /** One call of a loaded function, through the route that any client would use. */
-import { exactJson, parseExactJson } from '#containers/cluster/algorithms/exact-json.ts';
+import { exactJson, parseExactJson } from '#algorithms/exact-json.ts';
 import { OrreryError } from '#protocol/errors.ts';
 import { WAIT_MS_MAX, type TaskView } from '#protocol/tasks.ts';
 import type { InputOf, OutputOf } from '#contract/contract.ts';

@@ -37,7 +37,10 @@ export function spawnNodes(context: NodeRequestContext, input: SpawnInput): stri
   const { session } = context;
   const { role, count, host } = input;
   requireEngine(session);
-  const pool = role === 'worker' ? session.pools.current : undefined;
+  const { function: chosen = session.pools.current } = input;
+  const pool = role === 'worker' ? (chosen ?? undefined) : undefined;
+  if (pool !== undefined && !session.pools.has(pool))
+    throw new OrreryError('not-found', { what: `The function ${pool}` });
   if (role === 'worker' && session.isScaled(pool)) throw new OrreryError('autoscaler-on');
   if (role === 'datanode' && !hasHeadnode(session.state.desired))
     throw new OrreryError('conflict', { reason: 'This cluster was started for a run, and has no record store' });

@@ -19,6 +19,7 @@ import { edgesOf, reachablePortsIn, withoutPeers } from '#core/compose/project/t
 import type { TapFaultState, TapFlow, TapListener, TapReport, TapRuleCounts } from '#protocol/tap.ts';
 import { entryLatencies } from '#core/compose/project/entry-requests.ts';
 import { heartbeatEvents } from '#core/shared/services/heartbeats.ts';
+import { ServedRequests } from '#core/compose/project/served-requests.ts';
 import { lookupEvents, NO_LOOKUPS } from '#core/compose/project/lookups.ts';
 import type { Measuring } from '#core/shared/services/project.ts';
 import { plainLines, errorLine } from '#core/shared/services/tool-output.ts';
@@ -90,6 +91,7 @@ export class ProjectTaps {
   readonly ignoredAddresses = new Set<string>();
   /** Set while the outside is blocked. Calls to other addresses are hidden, because their failures are Orrery's doing. */
   reachable: readonly string[] | null = null;
+  readonly served = new ServedRequests();
   readonly #flowListeners = new Set<(node: string, flows: readonly TapFlow[]) => void>();
   readonly #listeningPorts = new Map<string, readonly number[]>();
   readonly #faults = new Map<string, TapFaultState[]>();
@@ -343,6 +345,7 @@ export class ProjectTaps {
     const knownNodes = { nodeAt, publishedAt, isTapped, hasReusedAddress, hasChangedOwner, isFormer };
     const { traffic, fresh } = withReport(this.#traffic, { node, report, nowMs }, knownNodes);
     this.#traffic = traffic;
+    this.served.add(node, report, nodeAt, nowMs);
     this.#failedHosts.push(...report.failedHosts.map((host) => ({ node, host })));
     // `fresh` holds the latency histograms that this report added, one per connection.
     for (const { from, to, buckets } of fresh)

@@ -68,7 +68,7 @@ export class Projects {
   /** The close in progress, during which no other project can be opened. */
   #closing: Promise<unknown> | null = null;
   #sweep: Promise<void> | null = null;
-  #prepareClosing = (): Promise<unknown> => Promise.resolve();
+  readonly #beforeClosing: (() => Promise<unknown>)[] = [];
 
   constructor(options: ProjectsOptions) {
     this.#options = options;
@@ -117,7 +117,11 @@ export class Projects {
 
   /** Registers a hook that is awaited before a project closes, to stop any work that still acts on the project. */
   beforeClosing(prepare: () => Promise<unknown>): void {
-    this.#prepareClosing = prepare;
+    this.#beforeClosing.push(prepare);
+  }
+
+  async #prepareClosing(): Promise<void> {
+    for (const prepare of this.#beforeClosing) await prepare();
   }
 
   /** The projects that can be opened. A copy cannot: the Orrery that made it restores and deletes it at any time. */

@@ -67,7 +67,11 @@ export class Effects {
       case 'inject': {
         const { spec, trial } = action;
         const fault = await this.#inject(
-          spec.kind === 'link' ? { ...spec, from: nodesOf(spec.from), to: nodesOf(spec.to) } : spec,
+          spec.kind === 'link'
+            ? { ...spec, from: nodesOf(spec.from), to: nodesOf(spec.to) }
+            : spec.kind === 'pause'
+              ? { ...spec, nodes: await this.#busiest(nodesOf(spec.nodes)) }
+              : spec,
         );
         return this.#faultsByTrial.set(trial, [...(this.#faultsByTrial.get(trial) ?? []), fault]);
       }
@@ -110,6 +114,14 @@ export class Effects {
       case 'describe-workload':
         return record(describeWorkload(traffic, action.sinceMs));
     }
+  }
+
+  /** A balancer that hashes, or a connection that is kept open, may leave the other replicas idle. */
+  async #busiest(replicas: readonly string[]): Promise<string[]> {
+    const connections = await this.#context.client.call('projects.connections', undefined);
+    const rateOf = (node: string): number =>
+      connections.reduce((sum, { to, requestsPerS }) => sum + (to === node ? requestsPerS : 0), 0);
+    return replicas.toSorted((a, b) => rateOf(b) - rateOf(a)).slice(0, 1);
   }
 
   async #listWorkers(service: string): Promise<void> {

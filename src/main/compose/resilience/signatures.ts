@@ -3,7 +3,7 @@ import { createHmac } from 'node:crypto';
 import { signingTimeOf, isSignatureHeader } from '#core/compose/workload/delivery-identity.ts';
 import type { Captured } from '#core/compose/workload/learned-requests.ts';
 import type { RequestSpec, Signer } from '#core/shared/input/request-spec.ts';
-import { bodyBytes } from '../../shared/load/target-requests.ts';
+import { bodyBytes } from '../../shared/load/request-bytes.ts';
 
 /** What precedes the body in the signed text. */
 type Prefix = (time: string, id: string) => string;

@@ -1,7 +1,14 @@
 /** Formats a load test's plan, progress and result as text for the terminal. */
-import type { LoadProgress, LoadRun, LoadRunHead } from '#core/shared/load/load-run.ts';
-import type { LoadSecond } from '#core/shared/load/load-second.ts';
-import { basisOf, type LoadSummary } from '#core/shared/load/load-summary.ts';
+import {
+  isOver,
+  type LoadProgress,
+  type LoadPush,
+  type LoadRun,
+  type LoadRunHead,
+} from '#core/shared/load/load-run.ts';
+import { total, type LoadSecond } from '#core/shared/load/load-second.ts';
+import { basisOf, measured, type LoadSummary } from '#core/shared/load/load-summary.ts';
+import { populationOf } from '#core/shared/load/latency-counts.ts';
 import { pointsOf } from '#core/shared/load/load-series.ts';
 import { withoutSecrets } from '#core/shared/load/redact-plan.ts';
 import type { LoadPlan } from '#core/shared/load/load-plan.ts';
@@ -18,6 +25,8 @@ import {
 } from '#core/shared/load/report-numbers.ts';
 import { reportInEnglish as t } from '#core/shared/load/report-texts.ts';
 import { digits, formatDuration } from '#core/shared/format.ts';
+import { servedNote, serversOf } from '#core/shared/load/served-by.ts';
+import type { CommandPorts } from './ports.ts';
 
 export function describePlan(plan: LoadPlan): string {
   const { target, loop, durationMs, thresholds } = withoutSecrets(plan);
@@ -36,13 +45,13 @@ function describeArrivals(loop: LoadPlan['loop']): string {
 }
 
 /** One line of progress. `rows` holds the statistics of each second of the run, by the number of that second. */
-export function describeProgress(
+function describeProgress(
   head: LoadRunHead,
   { runMs, inFlight }: LoadProgress,
   rows: ReadonlyMap<number, LoadSecond>,
 ): string {
-  // Show the last complete second.
-  const second = Math.floor(runMs / 1_000) - 1;
+  // The requests of the last whole second are still in flight, so show the one before it.
+  const second = Math.floor(runMs / 1_000) - 2;
   const row = rows.get(second);
   const [point] = row === undefined ? [] : pointsOf([row], { quantiles: [0.95] });
   // Latency counts from the scheduled time in an open loop, and from the send time in a closed loop.
@@ -51,7 +60,12 @@ export function describeProgress(
   const p95Text = p95 === null ? '–' : `${digits(p95)} ms`;
   const elapsedSeconds = Math.round(runMs / 1_000);
   const totalSeconds = Math.round(head.plan.durationMs / 1_000);
-  return `${elapsedSeconds} of ${totalSeconds} s: ${point?.ok ?? 0}/s, ${inFlight} in flight, p95 ${p95Text}`;
+  const failed = total(measured([...rows.values()], head.plan), 'failed');
+  // The p95 has only the requests that have completed, which are the fast ones.
+  const pending = row === undefined ? 0 : row.offered - row.failed - populationOf([row.intended]).succeeded;
+  const isUnknown = row !== undefined && pending + row.failed > 0.05 * row.offered;
+  const latency = `p95 ${isUnknown && p95 !== null ? `over ${p95Text}` : p95Text}`;
+  return `${elapsedSeconds} of ${totalSeconds} s: ${point?.ok ?? 0}/s, ${inFlight} in flight, ${latency}, ${failed} failed`;
 }
 
 /**
@@ -80,7 +94,14 @@ export function describeRun(run: LoadRun, summary: LoadSummary): string {
     ...summary.workers.map(
       (stats) => `${stats.worker.padEnd(10)} ${stats.ok} succeeded, p95 ${latencyText(stats.p95Ms, t)}`,
     ),
+    ...servedLines(run),
   ].join('\n');
+}
+
+function servedLines(run: LoadRun): string[] {
+  const servers = run.served === undefined ? [] : serversOf(run);
+  const counts = servers.map(({ server, requests }) => `${server} ${requests ?? 'not captured'}`);
+  return servers.length === 0 ? [] : [`served     ${counts.join(', ')} (${servedNote(servers, t).toLowerCase()})`];
 }
 
 /**
@@ -95,4 +116,15 @@ function latencyLines(run: LoadRun, summary: LoadSummary): string[] {
     const percentiles = PERCENTILE_NAMES.map(([label, key]) => `${label} ${percentileText(summary, values[key], t)}`);
     return `${VIEWS[view].padEnd(10)} ${percentiles.join(', ')}`;
   });
+}
+
+const PROGRESS_INTERVAL_MS = 5_000;
+
+export function progressPrinter(ports: CommandPorts): (push: LoadPush, rows: ReadonlyMap<number, LoadSecond>) => void {
+  let nextMs = PROGRESS_INTERVAL_MS;
+  return ({ head, progress }, rows) => {
+    if (head === null || progress === null || progress.runMs < nextMs || isOver(head.state)) return;
+    nextMs = progress.runMs - (progress.runMs % PROGRESS_INTERVAL_MS) + PROGRESS_INTERVAL_MS;
+    ports.stderr(`${describeProgress(head, progress, rows)}\n`);
+  };
 }

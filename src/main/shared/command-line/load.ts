@@ -7,12 +7,10 @@ import { writeFileSync } from 'node:fs';
 import { type Command, InvalidArgumentError } from 'commander';
 import { OrreryError } from '#protocol/errors.ts';
 import { describeIssues } from '#protocol/schema-issues.ts';
-import type { Client } from '#contract/contract.ts';
 import { loadPlan } from '#core/shared/load/plan-schema.ts';
 import { gatherRun } from '#core/shared/load/gather-run.ts';
 import { type LoadPlan, PLAN_DEFAULTS, PLAN_LIMITS, type Threshold, type Work } from '#core/shared/load/load-plan.ts';
-import { isOver, type LoadPush, type LoadRun } from '#core/shared/load/load-run.ts';
-import type { LoadSecond } from '#core/shared/load/load-second.ts';
+import type { LoadRun } from '#core/shared/load/load-run.ts';
 import {
   headersOf,
   type LoadOptions,
@@ -25,15 +23,24 @@ import {
 } from '#core/shared/load/plan-text.ts';
 import { remoteHost } from '#core/shared/load/remote-host.ts';
 import { reportCsv } from '#core/shared/load/report-csv.ts';
-import { reportHtml } from '#core/shared/load/report-html.ts';
+import { marksOf, reportHtml } from '#core/shared/load/report-html.ts';
+import { runFigures } from '#core/shared/load/run-figures.ts';
+import { servedFigure } from '#core/shared/load/served-by.ts';
+import { figureSvg } from '#core/shared/chart/figure-svg.ts';
+import { scalingFiles } from '#core/shared/sweep/scaling-report.ts';
+import { scalingOf } from '#core/shared/sweep/scaling.ts';
+import { sweepInEnglish } from '#core/shared/sweep/sweep-texts.ts';
+import { parseSweep, STEP_DEFAULTS, type Sweep } from '#core/shared/sweep/sweep.ts';
 import { parseDuration, parseNumber, parseRate, parsePercentage } from '#core/shared/input/parse-values.ts';
-import { LoadRunner } from '../load/load-runner.ts';
 import { describeFailure, EXIT, EXIT_OF_VERDICT, type ExitCode } from './exit.ts';
-import { describePlan, describeProgress, describeRun } from './load-text.ts';
-import { callPanel, withPanelOr } from './panel-client.ts';
+import { prepareFolder, writeFolder } from './load-folder.ts';
+import { withLoadHost } from './load-host.ts';
+import { sweepLoad } from './load-sweep.ts';
+import { describePlan, describeRun, progressPrinter } from './load-text.ts';
+import { callPanel } from './panel-client.ts';
 import type { RunAction, CommandPorts } from './ports.ts';
 import { BODY_HELP, bodyFileOf, readBodyOption } from './request-body.ts';
-import { checkOutputs } from './user-files.ts';
+import { checkOutputs, withInputFile } from './user-files.ts';
 
 type Options = LoadOptions & {
   target: string;
@@ -53,12 +60,18 @@ type Options = LoadOptions & {
   csv?: string;
   allowRemote?: true;
   stop?: true;
+  sweep?: Sweep;
+  inputs?: string;
+  out?: string;
 };
 
-type LoadOutput = Pick<Options, 'name' | 'json' | 'report' | 'csv' | 'allowRemote'>;
+type LoadOutput = Pick<Options, 'name' | 'json' | 'report' | 'csv' | 'out' | 'allowRemote' | 'sweep'>;
 
 const HELP = `
-Targets: sync (submit a task and wait for its result), durable (wait until it is persisted), record, record-get, or a URL.
+Targets: sync (submit a task and wait for its result), durable (wait until it is persisted), record, record-get,
+function:NAME (call a loaded function with --body), or a URL.
+Placeholders in the URL, headers and body: {n}, {random}, and with --inputs {input} or a {field}; {{n}} sends {n}.
+Sweeps: SERVICE=2..6, workers=1,2,4, rate=100..500:100, policy=random,p2c. A step lasts 15s, after a warm-up of 5s.
 Shapes (rates in requests/s): constant, poisson, step:400@20s,800@40s, ramp:400, spike:2000@20s+5s, sine:100@20s.
 Thresholds: 'p95<250ms', 'p99.9<1s', 'errors<1%', errors=0; quote them, because shells interpret <.
 With --users the loop is closed: each user waits for its response, so a slow server also lowers the request rate.
@@ -99,6 +112,12 @@ export function addLoadCommand(program: Command, act: RunAction): void {
     .option('--method <method>', 'HTTP method (GET, or POST with a body)')
     .option('--header <name: value>', 'HTTP header; repeatable', collectHeader, [])
     .option('--body <text>', BODY_HELP)
+    .option('--inputs <file>', 'values for the placeholders: lines, CSV, JSON or JSON lines; - for standard input')
+    .option(
+      '--sweep <name=values>',
+      'repeat the test for each value, such as server=2..6',
+      asArgumentParser(parseSweep),
+    )
     .option('--insecure', 'skip TLS certificate verification')
     .option(
       '--good <statuses>',
@@ -109,19 +128,32 @@ export function addLoadCommand(program: Command, act: RunAction): void {
     .option('--name <name>', 'name of the run')
     .option('--json', 'print the result as JSON')
     .option('--report <file>', 'write an HTML report')
-    .option('--csv <file>', 'write the per-second time series as CSV')
+    .option('--csv <file>', 'write the per-second time series as CSV; for a sweep, a row for each step')
+    .option('--out <folder>', 'write the charts as SVG, their tables as CSV, and an HTML page')
     .option('--allow-remote', 'allow a target on another machine')
     .option('--stop', 'stop the running load test; it reports what it measured so far')
     .addHelpText('after', HELP)
-    .action((options: Options, command: Command) => {
-      if (options.stop) return act((ports) => stopLoad(ports));
-      const plan = checkedPlan(options);
-      checkOutputs({ '--report': options.report, '--csv': options.csv }, [bodyFileOf(options.body)]);
-      return act((ports) => {
-        for (const text of ignoredOptionWarnings(command, plan)) ports.stderr(`${text}\n`);
-        return load(ports, plan, options);
-      });
-    });
+    .action((options: Options, command: Command) => act(options.stop ? stopLoad : checkedLoad(options, command)));
+}
+
+/** Checks the options, and returns what runs the test. */
+function checkedLoad(options: Options, command: Command): (ports: CommandPorts) => Promise<ExitCode> {
+  const { sweep, inputs, out, requests } = options;
+  const isStep = sweep !== undefined && requests === undefined;
+  const isShortened = isStep && command.getOptionValueSource('duration') === 'default';
+  const plan = checkedPlan({
+    ...(isStep && { warmup: STEP_DEFAULTS.warmupMs }),
+    ...options,
+    ...(isShortened && { duration: STEP_DEFAULTS.durationMs }),
+  });
+  const read = [bodyFileOf(options.body), inputs];
+  checkOutputs({ '--report': options.report, '--csv': options.csv }, read);
+  if (out !== undefined) prepareFolder(out, read);
+  return (ports) => {
+    for (const text of ignoredOptionWarnings(command, plan)) ports.stderr(`${text}\n`);
+    if (inputs === undefined) return load(ports, plan, options);
+    return withInputFile(inputs, (file) => load(ports, { ...plan, inputs: file }, options));
+  };
 }
 
 function checkedPlan(options: Options): LoadPlan {
@@ -159,8 +191,13 @@ const IGNORED_OPTIONS: { options: string[]; isIdle: (plan: LoadPlan) => boolean;
   },
   { options: ['--think'], isIdle: ({ loop }) => loop.kind === 'open', reason: 'without --users' },
   {
-    options: ['--method', '--header', '--body', '--insecure', '--good'],
+    options: ['--method', '--header', '--insecure', '--good'],
     isIdle: ({ target }) => target.kind !== 'http',
+    reason: 'on a target that is not a URL',
+  },
+  {
+    options: ['--body', '--inputs'],
+    isIdle: ({ target }) => target.kind !== 'http' && target.kind !== 'function',
     reason: 'on a target that is not a URL',
   },
   {
@@ -207,17 +244,11 @@ function repeatable<T>(parse: (text: string) => T[]): (text: string, before: T[]
   return (text, before) => [...before, ...parse(text)];
 }
 
-/** Controls a load test, whether it runs in a panel (over RPC) or in this process. */
-type LoadHost = {
-  start(input: { plan: LoadPlan; name: string | null; allowRemote: string | null }): Promise<string>;
-  follow(signal: AbortSignal): AsyncIterable<LoadPush>;
-  stop(): Promise<unknown>;
-};
-
 async function load(ports: CommandPorts, plan: LoadPlan, output: LoadOutput): Promise<ExitCode> {
-  const { name = null, allowRemote, json, report, csv } = output;
+  const { name = null, allowRemote, json, report, csv, out, sweep } = output;
   const remote = allowRemote ? remoteHost(plan.target) : null;
-  const run = await withHost(ports, plan, async (host) => {
+  if (sweep !== undefined) return sweepLoad(ports, { plan, name, allowRemote: remote, sweep }, output);
+  const run = await withLoadHost(ports, { plan }, async (host) => {
     const id = await host.start({ plan, name, allowRemote: remote });
     ports.stderr(`${describePlan(plan)}\n`);
     ports.onSignal(() => {
@@ -227,14 +258,28 @@ async function load(ports: CommandPorts, plan: LoadPlan, output: LoadOutput): Pr
     return gatherRun(id, (signal) => host.follow(signal), progressPrinter(ports));
   });
   const { summary, failure } = run;
-  if (report !== undefined)
-    writeFileSync(report, reportHtml(run, { formatTime: (atMs) => new Date(atMs).toISOString() }));
+  if (report !== undefined) writeFileSync(report, pageOf(run));
   if (csv !== undefined) writeFileSync(csv, reportCsv(run));
   if (summary === null) throw new OrreryError('internal', { reason: failure ?? 'no result', node: 'the generator' });
   if (failure !== null) ports.stderr(`${failure}\n`);
+  if (out !== undefined) ports.stderr(`${writeFolder(out, filesOf(run))}\n`);
   if (json) ports.stdout(`${JSON.stringify(resultOf(run))}\n`);
   else ports.stdout(`${describeRun(run, summary)}\n`);
   return EXIT_OF_VERDICT[summary.verdict];
+}
+
+const pageOf = (run: LoadRun): string => reportHtml(run, { formatTime: (atMs) => new Date(atMs).toISOString() });
+
+/** The tables of a sweep of one step, with the run's own charts and page. */
+function filesOf(run: LoadRun): Record<string, string> {
+  const tables = Object.entries(scalingFiles(scalingOf([run]), sweepInEnglish)).filter(([name]) =>
+    name.endsWith('.csv'),
+  );
+  const figures = { ...runFigures(run, sweepInEnglish, marksOf(run)), 'per-server': servedFigure(run, sweepInEnglish) };
+  const charts = Object.entries(figures).flatMap(([name, figure]) =>
+    figure ? [[`${name}.svg`, `${figureSvg(figure)}\n`]] : [],
+  );
+  return { ...Object.fromEntries([...tables, ...charts]), 'report.html': pageOf(run) };
 }
 
 /** Stops the panel's load test, whoever started it. */
@@ -246,38 +291,4 @@ async function stopLoad(ports: CommandPorts): Promise<ExitCode> {
 
 function resultOf({ seconds, marks, summary, ...head }: LoadRun) {
   return { ...head, ...summary, seconds: seconds.length, marks: marks.length };
-}
-
-function withHost(ports: CommandPorts, plan: LoadPlan, use: (host: LoadHost) => Promise<LoadRun>): Promise<LoadRun> {
-  const runInPanel = (client: Client): Promise<LoadRun> =>
-    use({
-      start: async (input) => (await client.call('load.start', input)).run,
-      follow: (signal) => client.stream('load.follow', undefined, signal),
-      stop: () => client.call('load.stop', undefined),
-    });
-  return withPanelOr(ports.home, runInPanel, async () => {
-    if (plan.target.kind !== 'http') throw new OrreryError('panel-absent');
-    ports.stderr('Orrery is not running: this run will not be saved\n');
-    const runner = new LoadRunner({ nowMs: Date.now, system: () => null, journal: null, store: null });
-    try {
-      return await use({
-        start: async (input) => runner.start({ ...input, by: 'command-line' }),
-        follow: (signal) => runner.follow(signal),
-        stop: async () => runner.stop(),
-      });
-    } finally {
-      await runner.close();
-    }
-  });
-}
-
-const PROGRESS_INTERVAL_MS = 5_000;
-
-function progressPrinter(ports: CommandPorts) {
-  let nextMs = PROGRESS_INTERVAL_MS;
-  return ({ head, progress }: LoadPush, rows: ReadonlyMap<number, LoadSecond>) => {
-    if (head === null || progress === null || progress.runMs < nextMs || isOver(head.state)) return;
-    nextMs = progress.runMs - (progress.runMs % PROGRESS_INTERVAL_MS) + PROGRESS_INTERVAL_MS;
-    ports.stderr(`${describeProgress(head, progress, rows)}\n`);
-  };
 }

@@ -1,6 +1,19 @@
 /** Access to files given on the command line. */
-import { closeSync, openSync, readSync, accessSync, constants, realpathSync, statSync } from 'node:fs';
+import {
+  closeSync,
+  createReadStream,
+  createWriteStream,
+  openSync,
+  readSync,
+  accessSync,
+  constants,
+  realpathSync,
+  statSync,
+} from 'node:fs';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { pipeline } from 'node:stream/promises';
 import { OrreryError, toOrreryError } from '#protocol/errors.ts';
 
 /** Runs `use` and rethrows any error as bad-usage, naming the file. */
@@ -63,5 +76,18 @@ export function readAtMost(file: string, limit: number): Buffer {
     return buffer.subarray(0, length);
   } finally {
     closeSync(descriptor);
+  }
+}
+
+/** Gives `use` an absolute path. Standard input and pipes are copied to a file, which a panel in another process can read. */
+export async function withInputFile<Result>(file: string, use: (file: string) => Promise<Result>): Promise<Result> {
+  if (file !== '-' && !/^\/(?:dev|proc)\/(?!shm\/)/.test(file)) return use(path.resolve(file));
+  const folder = await mkdtemp(path.join(tmpdir(), 'orrery-input-'));
+  try {
+    const copy = path.join(folder, 'stdin');
+    await pipeline(file === '-' ? process.stdin : createReadStream(file), createWriteStream(copy));
+    return await use(copy);
+  } finally {
+    await rm(folder, { recursive: true, force: true });
   }
 }

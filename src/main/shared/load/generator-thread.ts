@@ -6,7 +6,10 @@ import type { LoadPlan } from '#core/shared/load/load-plan.ts';
 import { writeRecords, type RecordTarget } from './run-records.ts';
 import type { WireTarget } from './target-requests.ts';
 
-export type GeneratorCommand = { kind: 'pause'; paused: boolean } | { kind: 'stop'; waitMs?: number };
+export type GeneratorCommand =
+  | { kind: 'pause'; paused: boolean }
+  | { kind: 'stop'; waitMs?: number }
+  | { kind: 'rate'; rate: number };
 /** The final message. `failure` is null if the run ended normally. */
 export type GeneratorResult = { cpuS: number | null; failure: string | null };
 export type GeneratorData = {
@@ -24,6 +27,7 @@ try {
   const generator = await startGenerator({ plan, target, onReport: post });
   parentPort?.on('message', (command: GeneratorCommand) => {
     if (command.kind === 'stop') generator.stop(command.waitMs);
+    else if (command.kind === 'rate') generator.setRate(command.rate);
     else generator.pause(command.paused);
   });
   post({ ...(await generator.finished), failure: null });

@@ -11,6 +11,7 @@ import type { RecordedSecond } from '#core/shared/load/second-recorder.ts';
 import { createSender, type Sender } from '#core/shared/load/sender.ts';
 import { SYSTEM_CLOCK, type GeneratorClock } from './generator-clock.ts';
 import { HttpSockets, type SocketsEvents } from './http-sockets.ts';
+import { compileRequest } from './request-bytes.ts';
 import type { WireTarget } from './target-requests.ts';
 
 export type GeneratorProgress = {
@@ -82,11 +83,7 @@ export class Generator {
     this.#options = options;
     this.finished = new Promise((resolve) => (this.#finish = resolve));
     const random = createRandom(plan.seed);
-    const keys = random.split('keys');
-    // Convert the requests back to Buffers once. Sending them to this thread turned them into Uint8Arrays, which a
-    // socket would convert on every write.
-    const requests = target.requests.map((bytes) => Buffer.from(bytes));
-    const [first = Buffer.alloc(0)] = requests;
+    const nextRequest = requestSource(plan, target, random.split('keys'));
     this.#sockets = connect({
       responded: (slot, response, wasResent = false) => {
         this.#onResponse(slot, response, wasResent);
@@ -100,8 +97,7 @@ export class Generator {
       plan,
       random: random.split('arrivals').next,
       nowMs,
-      send: (slot) =>
-        this.#sockets.send(slot, requests.length === 1 ? first : (requests[keys.integer(requests.length)] ?? first)),
+      send: (slot) => this.#sockets.send(slot, nextRequest()),
     });
     this.#wake();
   }
@@ -109,6 +105,11 @@ export class Generator {
   pause(paused: boolean): void {
     if (paused) this.#sender.clock.pause(this.#clock.nowMs());
     else this.#sender.clock.resume(this.#clock.nowMs());
+    this.#wakeNow();
+  }
+
+  setRate(rate: number): void {
+    this.#sender.setRate(rate);
     this.#wakeNow();
   }
 
@@ -223,6 +224,26 @@ export class Generator {
     const cpuS = threadCpuS();
     this.#finish({ cpuS: cpuS === null || this.#cpuAtStartS === null ? null : cpuS - this.#cpuAtStartS });
   }
+}
+
+/** `{random}` is below this, so that it fits a signed 32-bit column. */
+const RANDOM_END = 2 ** 31;
+
+function requestSource(
+  { firstNumber = 1 }: LoadPlan,
+  target: WireTarget,
+  keys: ReturnType<typeof createRandom>,
+): () => Buffer {
+  if (target.varying !== undefined) {
+    const request = compileRequest(target.varying.request, target.varying.inputs);
+    let number = firstNumber;
+    return () => request.bytes({ number: number++, random: keys.integer(RANDOM_END) });
+  }
+  // Convert the requests back to Buffers once. Sending them to this thread turned them into Uint8Arrays, which a
+  // socket would convert on every write.
+  const requests = target.requests.map((bytes) => Buffer.from(bytes));
+  const [first = Buffer.alloc(0)] = requests;
+  return () => (requests.length === 1 ? first : (requests[keys.integer(requests.length)] ?? first));
 }
 
 /** CPU time of the calling thread in seconds. Null if the runtime does not report it. */

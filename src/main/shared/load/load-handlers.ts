@@ -1,12 +1,13 @@
 /** Contract handlers for load tests. */
 import { OrreryError } from '#protocol/errors.ts';
 import type { HandlersOf } from '#contract/contract.ts';
-import type { LoadPlan } from '#core/shared/load/load-plan.ts';
 import type { ClusterPresence } from '../system/open-system.ts';
+import type { SweepService } from '../sweep/sweep-service.ts';
 import type { Journal } from '../store/journal.ts';
 import type { Store } from '../store/store.ts';
-import { readRun, saveRun } from './stored-runs.ts';
-import { LoadRunner } from './load-runner.ts';
+import { readLoadInputs } from './load-inputs.ts';
+import { noteRunning, readRun, saveRun } from './stored-runs.ts';
+import { LoadRunner, type RunningSystem } from './load-runner.ts';
 
 /** Creates the panel's load runner, connected to the running cluster or project, the journal and the store. */
 export function panelLoadRunner(services: {
@@ -14,8 +15,9 @@ export function panelLoadRunner(services: {
   journal: Journal;
   store: Store;
   clock: { nowMs(): number };
+  countServed: NonNullable<RunningSystem['countServed']>;
 }): LoadRunner {
-  const { clusters, journal, store, clock } = services;
+  const { clusters, journal, store, clock, countServed } = services;
   return new LoadRunner({
     nowMs: () => clock.nowMs(),
     journal,
@@ -29,6 +31,7 @@ export function panelLoadRunner(services: {
       return {
         id: cluster,
         endpoints,
+        countServed,
         isTunnelled: engine?.name === 'kubernetes',
         readyWorkers: () =>
           isBuiltInCluster
@@ -39,7 +42,11 @@ export function panelLoadRunner(services: {
           journal.snapshot().nodes.some(({ service }) => service?.ports.some(({ host }) => host === port)),
       };
     },
-    store: { save: (run) => saveRun(store, run), read: (run) => readRun(store, run) },
+    store: {
+      begin: (head) => noteRunning(store, head),
+      save: (run) => saveRun(store, run),
+      read: (run) => readRun(store, run),
+    },
   });
 }
 
@@ -47,7 +54,7 @@ export function panelLoadRunner(services: {
 const portsIn = (address: string | Record<string, string>): number[] =>
   (typeof address === 'string' ? [address] : Object.values(address)).map((entry) => Number(entry.split(':').at(-1)));
 
-export function loadHandlers(runner: LoadRunner, store: Store): HandlersOf<'load'> {
+export function loadHandlers(runner: LoadRunner, sweeps: SweepService, store: Store): HandlersOf<'load'> {
   /** Throws `not-found` if `result` is null, which is what the store returns for an unknown run. */
   const requireRun = <T>(result: T | null, run: string): T => {
     if (result === null) throw new OrreryError('not-found', { what: `Run ${run}` });
@@ -55,15 +62,22 @@ export function loadHandlers(runner: LoadRunner, store: Store): HandlersOf<'load
   };
   return {
     'load.start': async ({ plan, name, allowRemote }, context) => {
-      const run = runner.start({ plan: plan satisfies LoadPlan, name, allowRemote, by: context?.actor ?? 'user' });
-      return { run };
+      const inputs = await readLoadInputs(plan);
+      if (sweeps.isRunning) throw new OrreryError('load-running');
+      return { run: runner.start({ plan, name, allowRemote, inputs, by: context?.actor ?? 'user' }) };
+    },
+    'load.set-rate': async ({ rate }) => {
+      if (sweeps.isRunning) throw new OrreryError('bad-request', { reason: 'a sweep keeps the rate of each step' });
+      runner.setRate(rate);
+      return null;
     },
     'load.pause': async ({ paused }) => {
       runner.pause(paused);
       return null;
     },
     'load.stop': async () => {
-      runner.stop();
+      if (sweeps.isRunning) sweeps.stop();
+      else runner.stop();
       return null;
     },
     'load.follow': (_, signal) => runner.follow(signal),

@@ -6,11 +6,10 @@
 import { randomUUID } from 'node:crypto';
 import { setImmediate } from 'node:timers/promises';
 import { messageOf, OrreryError, toOrreryError } from '#protocol/errors.ts';
-import type { Actor, JournalBody, JournalEvent } from '#core/shared/state/journal.ts';
+import type { JournalBody, JournalEvent } from '#core/shared/state/journal.ts';
 import { missingSecrets, withoutSecrets } from '#core/shared/load/redact-plan.ts';
 import { createPairInterner } from '#core/shared/load/latency-counts.ts';
 import { UNINTERRUPTED, type Interruptions } from '#core/shared/load/load-coverage.ts';
-import type { LoadPlan } from '#core/shared/load/load-plan.ts';
 import {
   inChunks,
   isTimelineMarker,
@@ -21,6 +20,8 @@ import {
   type LoadPush,
   type LoadRun,
   type LoadRunHead,
+  type MachineLoad,
+  type ServerRequests,
 } from '#core/shared/load/load-run.ts';
 import type { LoadSecond } from '#core/shared/load/load-second.ts';
 import { remoteHost } from '#core/shared/load/remote-host.ts';
@@ -30,9 +31,10 @@ import { Latest } from '../latest.ts';
 import type { GeneratorReport } from './generator.ts';
 import type { GeneratorResult } from './generator-thread.ts';
 import { startGeneratorWorker, type GeneratorWorker } from './generator-worker.ts';
+import { startMachineLoad } from './machine-load.ts';
 import { removeRecords } from './run-records.ts';
 import type { Endpoints } from '../system/node-http.ts';
-import { wireTarget } from './target-requests.ts';
+import { wireTarget, type WireTarget } from './target-requests.ts';
 
 export type LoadRunnerPorts = {
   /** Wall clock. */
@@ -45,7 +47,11 @@ export type LoadRunnerPorts = {
    */
   journal: { record(body: JournalBody): unknown; onEvent(listener: (event: JournalEvent) => void): () => void } | null;
   /** Stores finished runs; without it they stay in memory. */
-  store: { save(run: LoadRun): Promise<unknown>; read(run: string): AsyncIterable<LoadPush> } | null;
+  store: {
+    begin?(head: LoadRunHead): void;
+    save(run: LoadRun): Promise<unknown>;
+    read(run: string): AsyncIterable<LoadPush>;
+  } | null;
 };
 
 export type RunningSystem = {
@@ -54,11 +60,18 @@ export type RunningSystem = {
   readyWorkers(): number | null;
   /** Whether a local port belongs to this system. */
   hasPort(port: number): boolean;
+  /** Starts to count the requests that its containers get through a port, and returns what ends that. Null for a cluster. */
+  countServed?(port: number): (() => Promise<ServerRequests[]>) | null;
   /** Whether its ports are port forwards. */
   isTunnelled?: boolean;
 };
 
-export type LoadStart = { plan: LoadPlan; name: string | null; allowRemote: string | null; by: Actor };
+/** `inputs` are the values in the plan's file of inputs, as JSON texts. */
+export type LoadStart = Pick<LoadRunHead, 'plan' | 'by' | 'step'> & {
+  name: string | null;
+  allowRemote: string | null;
+  inputs?: readonly string[];
+};
 
 type ActiveRun = {
   /** The run's metadata, state and summary, without its per-second rows. */
@@ -77,6 +90,9 @@ type ActiveRun = {
   isStopRequested: boolean;
   interruptions: Interruptions;
   readyWorkers: (() => number | null) | null;
+  served: (() => Promise<ServerRequests[]>) | null;
+  /** Set once the warm-up is over. */
+  machine: (() => MachineLoad | null) | null;
   /** Unsubscribes from the journal. */
   forget: () => void;
 };
@@ -96,25 +112,31 @@ export class LoadRunner {
   }
 
   /**
-   * Starts a run and returns its id. Throws `load-running` if another run is active, and `no-cluster` if the target is
+   * Compiles a request's target. Throws `load-running` if another run is active, and `no-cluster` if the target is
    * the cluster and none is running. Throws `remote-target` if the target's host is remote and differs from
    * `allowRemote`. Throws `bad-request` if a saved plan's secrets were not re-entered.
    */
-  start({ plan, name, allowRemote, by }: LoadStart): string {
-    if (this.#current !== null && !isOver(this.#current.head.state)) throw new OrreryError('load-running');
-    const { target } = plan;
-    const host = remoteHost(target);
+  check({ plan, allowRemote, inputs }: LoadStart, run = ''): WireTarget {
+    if (this.isRunning) throw new OrreryError('load-running');
+    const host = remoteHost(plan.target);
     if (host !== null && host !== allowRemote) throw new OrreryError('remote-target', { host });
     const missing = missingSecrets(plan);
     if (missing.length > 0)
       throw new OrreryError('bad-request', {
         reason: `re-enter the values that are not saved with a run: ${missing.join(', ')}`,
       });
+    return wireTarget(plan.target, this.#ports.system()?.endpoints ?? null, run, inputs);
+  }
+
+  /** Starts a run and returns its id. Throws as `check` does. */
+  start(request: LoadStart): string {
+    const { plan, name, by, step } = request;
+    const { target } = plan;
+    const run = randomUUID();
+    const wire = this.check(request, run);
     const system = this.#ports.system();
     const endpoints = system?.endpoints ?? null;
-    const run = randomUUID();
-    const wire = wireTarget(target, endpoints, run);
-    const targetsSystem = host === null && system?.hasPort(wire.port) === true;
+    const targetsSystem = remoteHost(target) === null && system?.hasPort(wire.port) === true;
     const redactedPlan = withoutSecrets(plan);
     const head: LoadRunHead = {
       run,
@@ -130,6 +152,7 @@ export class LoadRunner {
       cpuS: null,
       failure: null,
       ...(targetsSystem && system.isTunnelled === true && { isTunnelled: true }),
+      ...(step && { step }),
     };
     // A read test needs records to read, so the generator writes them before it starts.
     const readsRecords = target.kind === 'record' && target.action === 'get' && endpoints !== null;
@@ -163,9 +186,12 @@ export class LoadRunner {
       isStopRequested: false,
       interruptions: { ...UNINTERRUPTED },
       readyWorkers: system === null ? null : () => system.readyWorkers(),
+      served: (targetsSystem && system.countServed?.(wire.port)) || null,
+      machine: null,
       forget: unsubscribe ?? (() => undefined),
     };
     this.#current = current;
+    this.#ports.store?.begin?.(head);
     this.#ports.journal?.record({ type: 'load-started', run, name: head.name, by });
     this.#changed();
     return run;
@@ -176,6 +202,26 @@ export class LoadRunner {
     const current = this.#requireRunning();
     if (paused && isSending(current)) current.interruptions.paused = true;
     current.worker.order({ kind: 'pause', paused });
+  }
+
+  /** Changes the rate of the current run. Throws `no-load`, or `bad-request` for a closed loop. */
+  setRate(rate: number): void {
+    const current = this.#requireRunning();
+    const { run, plan } = current.head;
+    if (plan.loop.kind === 'closed') throw new OrreryError('bad-request', { reason: 'a test with users has no rate' });
+    if (!isSending(current)) throw new OrreryError('no-load');
+    current.interruptions.isRateChanged = true;
+    current.worker.order({ kind: 'rate', rate });
+    this.#ports.journal?.record({ type: 'load-rate-changed', run, rate });
+  }
+
+  /** Resolves when the runs that have ended are stored. */
+  get saved(): Promise<unknown> {
+    return this.#saving;
+  }
+
+  get isRunning(): boolean {
+    return this.#current !== null && !isOver(this.#current.head.state);
   }
 
   stop(): void {
@@ -244,7 +290,7 @@ export class LoadRunner {
 
   /** Stops the current run without waiting for its requests. Resolves when all pending saves have finished. */
   async close(): Promise<void> {
-    if (this.#current !== null && !isOver(this.#current.head.state)) this.stop();
+    if (this.isRunning) this.stop();
     this.#current?.forget();
     await this.#current?.worker.terminate();
     await this.#saving;
@@ -269,7 +315,9 @@ export class LoadRunner {
       current.summary.upsert(row);
     }
     current.progress = { runMs, inFlight, connections };
-    this.#update(current, { state: activeStateOf(paused, draining) });
+    if (runMs >= 0) current.machine ??= startMachineLoad();
+    const machine = current.head.state !== 'draining' && current.machine?.();
+    this.#update(current, { state: activeStateOf(paused, draining), ...(machine && { machine }) });
   }
 
   /** Finishes a run whose generator has ended: deletes a record test's records, then summarises and saves the run. */
@@ -280,6 +328,10 @@ export class LoadRunner {
     if (plan.target.kind === 'record' && endpoints !== null && current.head.endedWithSystem !== true) {
       this.#update(current, { state: 'draining' });
       this.#update(current, { cleanedUp: await removeRecords(endpoints.master, run, plan.target.keys) });
+    }
+    if (current.served !== null) {
+      this.#update(current, { state: 'draining' });
+      this.#update(current, { served: await current.served() });
     }
     const state = finalStateOf(failure, current.isStopRequested);
     const summary = failure === null ? current.summary.make(current.interruptions) : null;

@@ -135,7 +135,9 @@ export class ScenarioService {
     if (snapshot.phase !== 'running') throw new OrreryError('no-cluster');
     const events = await pastEvents(this.#client, ({ body }) => body.type === 'cluster-starting');
     const runs = await this.#client.call('load.list', undefined);
-    const load = runs.find(({ cluster, state }) => cluster === snapshot.cluster && isOver(state)) ?? null;
+    // A scenario has neither functions nor inputs.
+    const repeatable = runs.filter(({ plan }) => plan.target.kind !== 'function' && plan.inputs === undefined);
+    const load = repeatable.find(({ cluster, state }) => cluster === snapshot.cluster && isOver(state)) ?? null;
     return recordScenario({ snapshot, events, load });
   }
 }

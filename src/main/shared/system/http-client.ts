@@ -4,7 +4,7 @@ import https from 'node:https';
 import { messageOf } from '#protocol/errors.ts';
 import type { ResponseEnd } from '#contract/inputs.ts';
 import type { HttpHeaders, RequestBody } from '#core/shared/load/load-plan.ts';
-import { bodyBytes, checkedHeaders } from '../load/target-requests.ts';
+import { bodyBytes, checkedHeaders } from '../load/request-bytes.ts';
 
 type OutgoingRequest = RequestBody & { method: string; headers: HttpHeaders };
 

@@ -1,5 +1,8 @@
 import { getClient } from './bridge.ts';
 
+export const fileNameOf = (title: string, extension: string): string =>
+  `${title.replaceAll(/[^\p{L}\p{N}.-]+/gu, '-').slice(0, 60)}.${extension}`;
+
 /** Saves a file through the host's save dialog or download folder. */
 export function saveFile(name: string, content: Blob): void {
   const address = URL.createObjectURL(content);

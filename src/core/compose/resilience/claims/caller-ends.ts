@@ -17,7 +17,7 @@ function keepsRunning(facts: CheckFacts): Result {
 
 export const callerEnds: Claim = {
   kind: 'caller-ends',
-  faults: CONNECTION_FAULTS,
+  faults: [...CONNECTION_FAULTS, 'frozen'],
   supersedes: ['no-recovery', 'pool-leak'],
   needsNoCapture: true,
   evaluate: keepsRunning,

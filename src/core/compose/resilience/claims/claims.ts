@@ -9,6 +9,7 @@ import { failsWhenSlow } from './fails-when-slow.ts';
 import { healthCheckLies } from './health-check-lies.ts';
 import { ignoresStop } from './ignores-stop.ts';
 import { misleadingStatus } from './misleading-status.ts';
+import { noFailover } from './no-failover.ts';
 import { noRecovery } from './no-recovery.ts';
 import { noTimeout } from './no-timeout.ts';
 import { poolLeak } from './pool-leak.ts';
@@ -25,6 +26,7 @@ export const CLAIMS: readonly Claim[] = [
   crashes,
   misleadingStatus,
   noTimeout,
+  noFailover,
   dropsRequests,
   retryStorm,
   healthCheckLies,

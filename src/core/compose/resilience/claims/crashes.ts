@@ -21,7 +21,7 @@ function doesNotCrash(facts: CheckFacts): Result {
 
 export const crashes: Claim = {
   kind: 'crashes',
-  faults: CONNECTION_FAULTS,
+  faults: [...CONNECTION_FAULTS, 'frozen'],
   supersedes: ['no-recovery', 'pool-leak'],
   needsNoCapture: true,
   evaluate: doesNotCrash,

@@ -1,8 +1,17 @@
 /** The condition of every pass: the fault was in force, and enough of the connection's traffic met it. Pure. */
 import { isService } from '../edge.ts';
-import { isBlockingRead, isFailedConnect, isInFlightAt, isOpaque, REPORTED_WITHIN_MS } from '../facts/calls.ts';
+import {
+  elapsedMs,
+  hasResponse,
+  isBlockingRead,
+  isFailedConnect,
+  isInFlightAt,
+  isOpaque,
+  maxOf,
+  REPORTED_WITHIN_MS,
+} from '../facts/calls.ts';
 import type { CheckFacts } from '../facts/check-facts.ts';
-import { isEvaluated, isFailing } from '../facts/operations.ts';
+import { isEvaluated, isFailing, lateAfterMs } from '../facts/operations.ts';
 import { TRANSITION_MS } from '../facts/recovery.ts';
 import { hasCalls, isRare, nextRequestWithinMs } from '../facts/traffic-pattern.ts';
 import { operationKey } from '../facts/usage.ts';
@@ -53,6 +62,7 @@ export const affectedCalls = (facts: CheckFacts): Call[] =>
  */
 export function faultWitnesses(facts: CheckFacts): Witness[] {
   const { fault, edge, timeline, trial, during, nowMs, usage } = facts;
+  if (fault === 'frozen') return heldCalls(facts);
   if (!NETWORK_FAULTS.includes(fault))
     return timeline.starts.filter(({ service, atMs }) => service === edge.to && atMs >= trial.atMs);
   const direct = [...affectedCalls(facts), ...facts.exits];
@@ -90,6 +100,7 @@ export function messagesFlow({ timeline, edge, usage: { traffic }, during }: Che
 
 export function exposure(facts: CheckFacts): Result {
   const { fault, edge, timeline, trial, usage } = facts;
+  if (fault === 'frozen') return heldCalls(facts).length > 0 ? holds(heldCalls(facts)) : unreached(facts);
   if (!isNetworkFault(fault)) {
     // A service may crash and be restarted before its signal, which is not the restart under test.
     const sinceMs = isService(edge) ? (trial.phases.signalled ?? Infinity) : trial.atMs;
@@ -101,6 +112,17 @@ export function exposure(facts: CheckFacts): Result {
   if (facts.exits.length > 0 && facts.faultMs >= MIN_FAULT_MS) return holds(facts.exits);
   return hasCalls(usage.traffic) ? callExposure(facts, SAMPLES[fault]) : messageExposure(facts);
 }
+
+/** The calls, health checks among them, that the frozen replica left without a response. */
+export const heldCalls = ({ calls, during, usage }: CheckFacts): Call[] =>
+  calls.filter((call) =>
+    isInFlightAt(call, during.endMs)
+      ? elapsedMs(call, during.endMs) > lateAfterMs(maxOf(usage.calls.map((normal) => elapsedMs(normal))))
+      : !hasResponse(call),
+  );
+
+const unreached = ({ faultMs }: CheckFacts): Result =>
+  inconclusive(message('resilience.said.replica-unused'), faultMs < FIRST_USE_MS ? { awaits: 'fault' } : {});
 
 const tooFew = (): Result => inconclusive(message('resilience.said.few'), { awaits: 'fault' });
 

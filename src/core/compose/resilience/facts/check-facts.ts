@@ -171,7 +171,7 @@ export class CheckFacts {
   #faultStartMs(): number {
     const injection = { startMs: this.trial.atMs, endMs: this.trial.phases.injected ?? this.nowMs };
     const { traffic } = this.usage;
-    if (isService(this.edge) || this.fault === 'restarted') return injection.startMs;
+    if (isService(this.edge) || this.fault === 'restarted' || this.fault === 'frozen') return injection.startMs;
     if (!hasCalls(traffic) && !isRare(traffic)) return injection.endMs;
     const bypassing = this.timeline
       .calls(this.edge, injection)

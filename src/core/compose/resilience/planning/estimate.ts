@@ -32,6 +32,7 @@ const INTERVALS: Record<TrafficFault, number> = {
   hung: 1.5,
   refused: 1.6,
   cut: 1.6,
+  frozen: 0,
   restarted: 0.8,
   stop: 0,
   start: 1.2,

@@ -2,6 +2,7 @@
 import type { FaultSpec } from '../../../shared/faults/fault.ts';
 import { OVERDUE_MS } from '../claims/earlier-wait.ts';
 import { LONG_OUTAGE_MS } from '../claims/exposure.ts';
+import { FAILOVER_MS } from '../claims/no-failover.ts';
 import type { ServiceEdge } from '../edge.ts';
 import { DELAY_MS } from '../facts/check-facts.ts';
 import type { Usage } from '../facts/usage.ts';
@@ -24,6 +25,7 @@ export const FAULTS: Readonly<Record<TrafficFault, FaultDefinition>> = {
   // Long enough for a request that makes about 140 calls in a row.
   slow: { summary: `requests arrive ${DELAY_MS} ms late`, maxMs: 32_000, typicalMs: 11_000 },
   cut: { summary: 'each call in turn is reset, before and after it is served', maxMs: 30_000, typicalMs: 10_000 },
+  frozen: { summary: 'one replica of the called service freezes', maxMs: FAILOVER_MS + 15_000, typicalMs: 16_000 },
   restarted: { summary: 'the called service restarts at a new address', maxMs: 0, typicalMs: 10_000 },
   stop: { summary: 'the caller is stopped while requests are in flight', maxMs: 0, typicalMs: 8_000 },
   start: { summary: 'the caller starts while its dependencies refuse connections', maxMs: 100_000, typicalMs: 8_000 },
@@ -49,6 +51,12 @@ export const linkFault = ({ from, to, port }: ServiceEdge, forMs: number, effect
   ...effect,
 });
 
+/** The fault of a job that restarts nothing. A pause names a service, of which only the busiest replica is frozen. */
+export const specOf = (fault: TrafficFault, usage: Usage, forMs: number): FaultSpec =>
+  fault === 'frozen'
+    ? { kind: 'pause', nodes: [usage.to], forMs: Math.ceil(forMs) + EXPIRY_MARGIN_MS }
+    : linkFault(usage, forMs, effectOf(fault, usage));
+
 /** The protocols in which a tap can tell half a response from a whole one. In others, half would count as a success. */
 const FRAMED = new Set([
   'http',
@@ -64,7 +72,7 @@ const FRAMED = new Set([
 ]);
 
 /** What a network fault does to a connection's packets. */
-export function effectOf(fault: TrafficFault, usage: Usage): Partial<LinkSpec> {
+function effectOf(fault: TrafficFault, usage: Usage): Partial<LinkSpec> {
   if (fault === 'hung') return { hangShare: 1, ...(FRAMED.has(usage.protocol) && { halfway: 'some' }) };
   if (fault === 'refused') return { refusalShare: 1 };
   if (fault === 'cut') return { cutShare: 1, cutsInTurn: true };

@@ -47,13 +47,23 @@ export function planOf(timeline: Timeline, normal: Normal, only: readonly string
   const rows = internal
     .filter(isTested)
     .toSorted((a, b) => layerOf(a) - layerOf(b) || edgeText(a).localeCompare(edgeText(b), 'en') || a.port - b.port)
-    .map((usage) => ({ usage, faults: CONNECTION_FAULTS.filter((fault) => appliesTo(usage, fault)) }));
+    .map((usage) => ({
+      usage,
+      faults: [
+        ...CONNECTION_FAULTS.filter((fault) => appliesTo(usage, fault)),
+        ...(hasSpareReplica(timeline, usage) ? (['frozen'] as const) : []),
+      ],
+    }));
   // A service whose calls were never seen to repeat cannot show that it works again.
   const callers = rows.flatMap(({ usage }) =>
     usage.traffic.intervalMs === null || usage.from === HOST || usage.to === OUTSIDE ? [] : usage.from,
   );
   return { rows, services: [...new Set(callers)], layers };
 }
+
+/** Whether frequent requests depend on the connection, and another replica could serve them. */
+const hasSpareReplica = ({ services }: Timeline, { to, traffic, parents }: Usage): boolean =>
+  services.get(to)?.replicas !== undefined && hasCalls(traffic) && !isRare(traffic) && parents.size > 0;
 
 const isOpen = ({ connections }: Timeline, { from, to, port }: ServiceEdge): boolean =>
   [...connections.values()].some((one) => one.isOpen && one.from === from && one.to === to && one.port === port);

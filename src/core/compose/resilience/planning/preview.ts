@@ -23,6 +23,8 @@ export function previewRun({ connections, faults, writes }: Choice): { restarted
     [...new Set(tested.flatMap((one) => (one.to === OUTSIDE ? [] : one[end])))].filter((name) => name !== HOST);
   const checks = faults.filter(isTrafficFault).flatMap((fault): { ms: number; restarts?: string }[] => {
     const ms = FAULTS[fault].typicalMs;
+    // Few connections have replicas to freeze.
+    if (fault === 'frozen') return [];
     if (fault === 'restarted' || SERVICE_FAULTS.some((one) => one === fault))
       return servicesAt(fault === 'restarted' ? 'to' : 'from').map((restarts) => ({ ms, restarts }));
     // Clients of stores and brokers keep their connections open, and mostly lack a timeout.

@@ -41,10 +41,11 @@ const MAX_CONCURRENT = 6;
 export function jobOf(normal: Normal, fault: TrafficFault, subjects: ServiceEdge[]): Job {
   const [first] = subjects;
   const restarts = first !== undefined && (fault === 'restarted' || isService(first)) ? first.to : null;
+  const hit = fault === 'frozen' ? (first?.to ?? null) : restarts;
   const usages =
-    restarts === null
+    hit === null
       ? subjects.flatMap((subject) => normal.usage(subject) ?? [])
-      : normal.usages.filter(({ from, to }) => from === restarts || to === restarts);
+      : normal.usages.filter(({ from, to }) => from === hit || to === hit);
   const related = [...usages, ...usages.flatMap((usage) => producersFor(normal, usage))];
   // Background calls of one caller may share a thread. A poller's targets are assumed not to, or a run would take hours.
   const jobs = related.flatMap(({ from, traffic, origins }) =>

@@ -13,7 +13,8 @@ export const RECORDING_VERSION = 1;
 
 export const CONNECTION_FAULTS = ['slow', 'hung', 'refused', 'restarted', 'cut'] as const;
 export const SERVICE_FAULTS = ['stop', 'start'] as const;
-export const TRAFFIC_FAULTS = [...CONNECTION_FAULTS, ...SERVICE_FAULTS] as const;
+/** `frozen` applies only to a connection whose callee has replicas. */
+export const TRAFFIC_FAULTS = [...CONNECTION_FAULTS, 'frozen', ...SERVICE_FAULTS] as const;
 export type TrafficFault = (typeof TRAFFIC_FAULTS)[number];
 /** Stored reports, baselines and recordings also have `kill` and `twice` under traffic. */
 export const FAULT_NAMES = [...TRAFFIC_FAULTS, 'kill', 'twice'] as const;
@@ -89,6 +90,8 @@ const service = z.object({
   /** All of its IP addresses as one string, for comparison; empty while it is down. */
   addresses: text,
   isUp: z.boolean(),
+  /** Set if several of its containers are running. */
+  replicas: z.number().exactOptional(),
 });
 export type Service = z.infer<typeof service>;
 

@@ -266,5 +266,6 @@ function describeService(service: string, replicas: readonly NodeSnapshot[]): Se
       .toSorted()
       .join(),
     isUp: running.length > 0,
+    ...(running.length > 1 && { replicas: running.length }),
   };
 }

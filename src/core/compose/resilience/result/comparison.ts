@@ -7,7 +7,7 @@ import { formatRoundedMs, message, type ResilienceMessage } from '../message.ts'
 import { FAULT_NAMES, type FaultName } from '../recording/events.ts';
 import { isInconclusive, type Cell, type Conditions, type Weakness } from '../claims/cell.ts';
 import type { Fix, Unconfirmed } from './fix.ts';
-import { checksOf, weaknessesOf, weakSpotKey, type ResilienceReport } from './report.ts';
+import { checksOf, connectionFaultsOf, weaknessesOf, weakSpotKey, type ResilienceReport } from './report.ts';
 import { knownWrites, retestedWrites, stillOpen, withRetests } from './write-retest.ts';
 
 export type WeakSpot = { edge: ServiceEdge; kind: WeaknessKind };
@@ -83,6 +83,10 @@ export function checksToRepeat(
 ): { edges: ServiceEdge[]; faults: FaultName[] } {
   const checks = weakSpots.flatMap((weakSpot) => checksShowing(report, weakSpot));
   const faults = checks.flatMap(({ cell, weakness }) => [cell.fault, ...(weakness.shownBy?.earlierFaults ?? [])]);
+  // A timeout alone leaves a frozen replica in rotation.
+  const replicated = report.rows.filter((row) => row.faults?.includes('frozen'));
+  if (checks.some(({ edge, cell }) => cell.fault === 'hung' && replicated.some((row) => isOnEdge(edge, row))))
+    faults.push('frozen');
   return { edges: checks.map(({ edge }) => edge), faults: FAULT_NAMES.filter((fault) => faults.includes(fault)) };
 }
 
@@ -147,10 +151,12 @@ const retest = (before: Cell, now: Cell, siblings: readonly Cell[]) =>
           : whyNotFixed(now, siblings, weakness.kind, conditionsOf(before, weakness)),
     }));
 
-const isOfEverything = ({ end, only = [], faults, sandbox }: ResilienceReport): boolean =>
+const isOfEverything = ({ end, only = [], faults, rows, sandbox }: ResilienceReport): boolean =>
   end === 'complete' &&
   only.length === 0 &&
-  FAULT_NAMES.every((fault) => [...faults, ...(sandbox?.faults ?? [])].includes(fault));
+  FAULT_NAMES.filter((fault) => fault !== 'frozen' || connectionFaultsOf(rows).includes(fault)).every((fault) =>
+    [...faults, ...(sandbox?.faults ?? [])].includes(fault),
+  );
 
 /** Marks the cells of `next` with the weak spots of `previous` that are fixed, and with those that may not be. */
 export function withFixes(previous: ResilienceReport | null, next: ResilienceReport): ResilienceReport {

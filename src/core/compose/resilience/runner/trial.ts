@@ -9,7 +9,7 @@ import { typicalCount, type Usage } from '../facts/usage.ts';
 import { ownsOf } from '../facts/write-path.ts';
 import { message, type ResilienceMessage } from '../message.ts';
 import type { EventOf } from '../recording/events.ts';
-import { effectOf, FAULTS, linkFault, minimumMs } from '../planning/faults.ts';
+import { FAULTS, linkFault, minimumMs, specOf } from '../planning/faults.ts';
 import { exclusively } from './repair.ts';
 import type { Action, Procedure, Run } from './run.ts';
 import { watchWorkers } from './worker-exits.ts';
@@ -69,8 +69,7 @@ export class TrialRun {
     const { fault } = this.#job;
     const { usage } = this.#facts();
     const maxMs = FAULTS[fault].maxMs + nextRequestWithinMs(usage.traffic);
-    if (yield* this.#inject([linkFault(usage, maxMs, effectOf(fault, usage))]))
-      yield* this.#hold(maxMs, minimumMs(fault, usage));
+    if (yield* this.#inject([specOf(fault, usage, maxMs)])) yield* this.#hold(maxMs, minimumMs(fault, usage));
     yield* this.#heal();
   }
 

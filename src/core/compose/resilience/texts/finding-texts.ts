@@ -31,6 +31,11 @@ const WHEN: Record<FaultName, Text> = {
     '{names} {number, plural, one {est coupée} other {sont coupées}}',
     '{names} {number, plural, one {se corta} other {se cortan}}',
   ],
+  frozen: [
+    '{names} {number, plural, one {has} other {have}} a frozen replica',
+    '{names} {number, plural, one {a} other {ont}} une réplique figée',
+    '{names} {number, plural, one {tiene} other {tienen}} una réplica congelada',
+  ],
   restarted: [
     '{names} {number, plural, one {restarts} other {restart}}',
     '{names} {number, plural, one {redémarre} other {redémarrent}}',

@@ -2,7 +2,7 @@
 import type { FileHandle } from 'node:fs/promises';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
-import { openTunnel } from '#containers/cluster/protocol/tunnel.ts';
+import { openTunnel } from '#containers/cluster/tunnel.ts';
 import { messageOf } from '#protocol/errors.ts';
 import { pause } from '../../../shared/engine/concurrency.ts';
 import type { ControlEndpoint } from '../../../shared/system/node-http.ts';

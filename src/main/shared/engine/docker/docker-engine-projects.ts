@@ -26,7 +26,7 @@ const STOP_LIMIT_MS = 600_000;
 const origins = z.array(z.unknown()).nullish();
 const imageOrigin = z.object({ Identity: z.object({ Pull: origins, Build: origins }) });
 
-export type ContainerAction = 'kill' | 'stop' | 'start' | 'restart' | 'pause' | 'unpause';
+export type ContainerAction = 'kill' | 'stop' | 'start' | 'restart' | 'pause' | 'unpause' | 'remove';
 
 /** A stop or restart sends SIGKILL at once if `kills` is set, and otherwise after `graceMs` or the runtime's timeout. */
 export type ActionOptions = { kills?: boolean; graceMs?: number | undefined };
@@ -251,6 +251,7 @@ export class DockerProjects {
       restart: () => container.restart(timeout),
       pause: () => pauseWithRetries(container),
       unpause: () => container.unpause(),
+      remove: () => container.remove(),
     };
     const limitMs = action === 'stop' || action === 'restart' ? STOP_LIMIT_MS : LIMIT_MS;
     const hasActed = acts[action]().then(() => true, ignoreNotModified);

@@ -7,14 +7,17 @@ import { t } from '../../shared/messages/i18n.ts';
 import { isDialogOver } from '../../shared/parts/dialog-keys.ts';
 import { undoLastDeletion, useLastDeleted } from '../../shared/undo.ts';
 
-function onShortcut({ repeat, target }: KeyboardEvent): void {
+function onShortcut(event: KeyboardEvent): void {
+  const { repeat, target } = event;
+  const hasOwnUndo = target instanceof HTMLInputElement && target.type !== 'radio' && target.type !== 'checkbox';
+  if (hasOwnUndo) return;
+  event.preventDefault();
   if (!repeat && !isDialogOver(target)) fireAndForget(undoLastDeletion());
 }
 
 export function UndoButton() {
   const name = useLastDeleted();
-  // `useHotkeys` leaves text fields their own undo.
-  useHotkeys([['mod+Z', onShortcut, { usePhysicalKeys: false }]]);
+  useHotkeys([['mod+Z', onShortcut, { usePhysicalKeys: false, preventDefault: false }]], ['TEXTAREA']);
   const label = name === undefined ? t('undo.nothing') : t('undo.restore', { name });
   return (
     <Tooltip label={label}>

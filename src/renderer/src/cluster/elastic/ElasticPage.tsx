@@ -100,7 +100,7 @@ async function runStepLoad(): Promise<void> {
 function StepLoad() {
   const running = useRunningTest();
   const isLive = useIsLive();
-  if (running === 'load') return <StopTest test="load" />;
+  if (running === 'load' || running === 'sweep') return <StopTest test={running} />;
   return (
     <Button variant="filled" disabled={running !== undefined || !isLive} onClick={() => fireAndForget(runStepLoad())}>
       {t('elastic.step-load')}

@@ -77,6 +77,7 @@ export function WorkerCharts() {
         {...shared}
         caption={t('elastic.workers-chart')}
         label={t('elastic.workers-label')}
+        savedAs={{ title: t('page.elastic'), yTitle: t('elastic.workers-chart'), epochS: 0 }}
         height={132}
         lines={workers}
         axis="linear"
@@ -86,6 +87,7 @@ export function WorkerCharts() {
         {...shared}
         caption={t('elastic.latency-chart')}
         label={t('elastic.latency-chart')}
+        savedAs={{ title: t('elastic.latency-chart'), yTitle: 'p95 (ms)', epochS: 0 }}
         height={140}
         lines={latency}
         limits={limits}
@@ -142,7 +144,7 @@ function Legend({ point }: { point: ElasticPoint | undefined }) {
 
 const workerLines = (points: Points): ChartLine[] =>
   SERIES.map(({ key, colour }) => ({
-    name: key,
+    name: t(`elastic.${key}`),
     colour,
     values: points.map((point) => ('gap' in point ? null : point[key])),
     stepped: true,

@@ -4,7 +4,7 @@ import { useStore } from 'zustand';
 import { createStore } from 'zustand/vanilla';
 import { toOrreryError, type OrreryError } from '#protocol/errors.ts';
 import type { FunctionsState, RunRequest } from '#contract/function-schema.ts';
-import { inputFormatOf } from '#core/cluster/functions/languages.ts';
+import { inputFormatOf } from '#core/shared/input/input-format.ts';
 import { callPanel } from '../../shared/actions.ts';
 import { getClient } from '../../shared/bridge.ts';
 import { fireAndForget } from '../../shared/event-handlers.ts';

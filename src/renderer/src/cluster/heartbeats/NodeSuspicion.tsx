@@ -8,6 +8,7 @@ import { useElementSize } from '@mantine/hooks';
 import { useMemo } from 'react';
 import { Bar, ComposedChart, Line, XAxis } from 'recharts';
 import type { DetectorParameters, Suspicion } from '#protocol/stream.ts';
+import type { BarFigure } from '#core/shared/chart/figure.ts';
 import type { NodeSnapshot } from '#core/shared/state/cluster-snapshot.ts';
 import { fixed, formatElapsed, formatMs } from '#core/shared/format.ts';
 import { t } from '../messages/i18n.ts';
@@ -18,6 +19,7 @@ import { useNowMs } from '../../shared/stores/clock-store.ts';
 import { useEvents } from '../../shared/stores/cluster-store.ts';
 import { beatsOf, lastBeatMsOf, suspicionOf, suspicionsOf, useSamplesTick } from '../../shared/stores/samples-store.ts';
 import { PropertyList } from '../../shared/ui/PropertyList.tsx';
+import { Savable } from '../../shared/ui/Savable.tsx';
 import { AXIS_NUMBERS, TimeChart } from '../../shared/ui/TimeChart.tsx';
 import { legendStyle } from '../../shared/ui/canvas.ts';
 import { Section } from '../../shared/ui/layout.tsx';
@@ -114,36 +116,52 @@ function GapChart({ node, width, suspicion }: GapProps) {
   const histogram = suspicion ? gapHistogram(gaps, suspicion.meanMs, suspicion.sigmaMs) : null;
   if (!histogram || !suspicion) return <p className="dim">{t('gaps.none')}</p>;
   const { bins, count, meanMs, deviationMs } = histogram;
+  const measured = t('gaps.measured', { count, mean: formatMs(meanMs), sigma: formatMs(deviationMs) });
+  const assumed = t('gaps.assumed', { sigma: formatMs(suspicion.sigmaMs) });
+  const title = t('gaps.title', { node });
+  const figure = (): BarFigure => ({
+    kind: 'bars',
+    title,
+    xTitle: t('gaps.x'),
+    yTitle: t('gaps.y'),
+    categories: bins.map(({ fromMs }) => String(Math.round(fromMs))),
+    series: [
+      { name: measured, values: bins.map((bin) => bin.count) },
+      { name: assumed, values: bins.map(({ expected }) => expected), isReference: true },
+    ],
+  });
   return (
-    <figure role="img" aria-label={t('gaps.chart', { node, count })}>
-      <ComposedChart
-        width={width}
-        height={160}
-        data={bins}
-        barCategoryGap={1}
-        margin={{ right: 24 }}
-        accessibilityLayer={false}
-      >
-        <XAxis
-          dataKey="fromMs"
-          tickFormatter={formatMs}
-          minTickGap={60}
-          stroke="var(--line-strong)"
-          tick={AXIS_NUMBERS}
-          tickLine={false}
-        />
-        <Bar dataKey="count" fill="var(--compute)" isAnimationActive={false} />
-        <Line dataKey="expected" stroke="var(--unknown)" dot={false} isAnimationActive={false} />
-      </ComposedChart>
-      <figcaption className="legend">
-        <span className="drawn" style={legendStyle('compute', '8px solid')}>
-          {t('gaps.measured', { count, mean: formatMs(meanMs), sigma: formatMs(deviationMs) })}
-        </span>
-        <span className="drawn" style={legendStyle('unknown')}>
-          {t('gaps.assumed', { sigma: formatMs(suspicion.sigmaMs) })}
-        </span>
-      </figcaption>
-    </figure>
+    <Savable title={title} figure={figure}>
+      <figure role="img" aria-label={t('gaps.chart', { node, count })}>
+        <ComposedChart
+          width={width}
+          height={160}
+          data={bins}
+          barCategoryGap={1}
+          margin={{ right: 24 }}
+          accessibilityLayer={false}
+        >
+          <XAxis
+            dataKey="fromMs"
+            tickFormatter={formatMs}
+            minTickGap={60}
+            stroke="var(--line-strong)"
+            tick={AXIS_NUMBERS}
+            tickLine={false}
+          />
+          <Bar dataKey="count" fill="var(--compute)" isAnimationActive={false} />
+          <Line dataKey="expected" stroke="var(--unknown)" dot={false} isAnimationActive={false} />
+        </ComposedChart>
+        <figcaption className="legend">
+          <span className="drawn" style={legendStyle('compute', '8px solid')}>
+            {measured}
+          </span>
+          <span className="drawn" style={legendStyle('unknown')}>
+            {assumed}
+          </span>
+        </figcaption>
+      </figure>
+    </Savable>
   );
 }
 
@@ -189,6 +207,12 @@ function PhiChart({ node, parameters }: { node: string; parameters: DetectorPara
           </span>
         }
         label={t('phi.chart', { node })}
+        savedAs={{
+          title: t('phi.title', { node }),
+          subtitle: t('phi.clamped', { max }),
+          yTitle: 'φ',
+          epochS: fromMs / 1_000,
+        }}
         height={150}
         span={SPAN}
         seconds={samples.map(({ lastSeenMs }) => (lastSeenMs - fromMs) / 1_000)}

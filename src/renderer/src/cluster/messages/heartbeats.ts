@@ -72,6 +72,8 @@ export const heartbeats = {
     'Histogramme de {count, plural, one {# intervalle} other {# intervalles}} entre les battements de {node}, avec la loi normale du détecteur',
     'Histograma de {count, plural, one {# intervalo} other {# intervalos}} entre latidos de {node}, con la distribución normal del detector',
   ],
+  'gaps.x': ['Interval (ms)', 'Intervalle (ms)', 'Intervalo (ms)'],
+  'gaps.y': ['Heartbeats', 'Heartbeats', 'Heartbeats'],
   'gaps.none': [
     'No intervals measured yet.',
     'Aucun intervalle mesuré pour l’instant.',

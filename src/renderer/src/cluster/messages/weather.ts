@@ -83,6 +83,7 @@ export const weather = {
     'Températures enregistrées de {cities} ; les dernières sont dans le tableau des villes',
     'Temperaturas guardadas de {cities}; las últimas están en la tabla de ciudades',
   ],
+  'weather.history-axis': ['Temperature (°{unit})', 'Température (°{unit})', 'Temperatura (°{unit})'],
   'weather.history-none': [
     'Select cities in the table to see their history.',
     'Choisissez des villes dans le tableau pour voir ce qui en est enregistré.',

@@ -1,6 +1,7 @@
 /** The controls that say how an imported file is read. */
 import { NativeSelect } from '@mantine/core';
-import { SEPARATORS, type CsvLayout, type CsvRow, type Separator } from '#core/cluster/records/csv-table.ts';
+import type { CsvLayout, CsvRow } from '#core/cluster/records/csv-table.ts';
+import { SEPARATORS, type Separator } from '#core/shared/input/csv-layout.ts';
 import type { ColumnChoice } from '#core/cluster/records/import-columns.ts';
 import type { ImportTable } from '#core/cluster/records/import-table.ts';
 import { t } from '../messages/i18n.ts';

@@ -1,7 +1,7 @@
 /** Detail panel for one record: its value, replicas and editor. */
 import { Button, CloseButton, SegmentedControl } from '@mantine/core';
 import { useEffect, useMemo, useState } from 'react';
-import { exactJson, parseExactJson } from '#containers/cluster/algorithms/exact-json.ts';
+import { exactJson, parseExactJson } from '#algorithms/exact-json.ts';
 import type { RecordContent } from '#contract/inputs.ts';
 import { bytesOf, hexRows, isJsonType, textOf } from '#core/cluster/records/value-text.ts';
 import { formatElapsed, formatBytes } from '#core/shared/format.ts';

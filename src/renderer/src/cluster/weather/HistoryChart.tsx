@@ -4,6 +4,7 @@ import { useElementSize } from '@mantine/hooks';
 import { CartesianGrid, Line, LineChart, Tooltip, XAxis, YAxis } from 'recharts';
 import type { WeatherPoint } from '#protocol/weather-record.ts';
 import type { WeatherSeen } from '#contract/weather-schema.ts';
+import type { LineFigure } from '#core/shared/chart/figure.ts';
 import { fixed } from '#core/shared/format.ts';
 import { describeFailure } from '../../shared/messages/describe-error.ts';
 import { t } from '../messages/i18n.ts';
@@ -12,6 +13,8 @@ import { useHistories } from './use-stored-weather.ts';
 import { useWeather } from './weather-store.ts';
 import { legendStyle } from '../../shared/ui/canvas.ts';
 import { Section } from '../../shared/ui/layout.tsx';
+import { Savable } from '../../shared/ui/Savable.tsx';
+import { timeAxisOf } from '../../shared/ui/time-figure.ts';
 import { chartRows, columnOf, shownCount } from './chart-rows.ts';
 
 /** Line styles, one per compared city in order. `border` is the CSS border that draws the same style in the legend. */
@@ -38,6 +41,7 @@ const TOOLTIP = {
 
 export function HistoryChart({ seen, compared }: { seen: readonly WeatherSeen[]; compared: readonly string[] }) {
   const { value: histories, error: failed } = useHistories(compared);
+  const unit = useWeather((state) => state.unit);
   const names = compared.map((slug) => {
     const place = seen.find((city) => city.slug === slug);
     return place === undefined ? slug : shortName(place, seen);
@@ -57,7 +61,9 @@ export function HistoryChart({ seen, compared }: { seen: readonly WeatherSeen[];
       {compared.length === 0 && <p className="pad dim small">{t('weather.history-none')}</p>}
       {stored > 0 && (
         <>
-          <Lines points={points} names={names} />
+          <Savable title={t('weather.history')} figure={() => figureOf({ points, names }, unit, hasDemoData)}>
+            <Lines points={points} names={names} />
+          </Savable>
           <p className="pad dim small" data-testid="history-from">
             {t('weather.history-from', { shown: shownCount(Object.fromEntries(points)), stored, source })}{' '}
             {hasDemoData && t('weather.history-demo')}
@@ -81,6 +87,32 @@ function Legend({ names }: { names: readonly string[] }) {
 }
 
 type LinesProps = { points: ReadonlyMap<string, readonly WeatherPoint[]>; names: readonly string[] };
+
+function figureOf(
+  { points, names }: LinesProps,
+  unit: Parameters<typeof chartRows>[1],
+  hasDemoData: boolean,
+): LineFigure {
+  const rows = chartRows(Object.fromEntries(points), unit);
+  const savedAs = {
+    title: t('weather.history'),
+    epochS: 0,
+    ...(hasDemoData && { subtitle: t('weather.history-demo') }),
+  };
+  const series = [...points.keys()].map((slug, at) => ({
+    name: names[at] ?? slug,
+    values: rows.map((row) => row[columnOf(slug)] ?? null),
+    spansGaps: true,
+  }));
+  const seconds = rows.map((row) => (row['atMs'] ?? 0) / 1_000);
+  return {
+    ...timeAxisOf(savedAs, seconds, []),
+    kind: 'lines',
+    yTitle: t('weather.history-axis', { unit }),
+    yScale: 'fitted',
+    series,
+  };
+}
 
 function Lines({ points, names }: LinesProps) {
   const { ref, width } = useElementSize();

@@ -124,6 +124,7 @@ export const resilience = {
   'resilience.fault.stop': ['Stop', 'Arrêt', 'Parada'],
   'resilience.fault.start': ['Start', 'Démarrage', 'Arranque'],
   'resilience.fault.kill': ['Kill', 'Arrêt brutal', 'Matar'],
+  'resilience.fault.frozen': ['Frozen', 'Figé', 'Congelado'],
   'resilience.fault.restarted': ['Restarted', 'Redémarré', 'Reiniciado'],
   'resilience.hint.twice': [
     'A write is sent twice in turn, and twice at once.',
@@ -164,6 +165,11 @@ export const resilience = {
     'The service starts before its dependencies.',
     'Le service démarre avant ses dépendances.',
     'El servicio arranca antes que sus dependencias.',
+  ],
+  'resilience.hint.frozen': [
+    'One replica of the called service freezes. Only for services with replicas.',
+    'Une réplique du service appelé se fige. Seulement pour les services répliqués.',
+    'Una réplica del servicio llamado se congela. Solo para servicios con réplicas.',
   ],
   'resilience.hint.restarted': [
     'The downstream service is restarted.',

@@ -39,6 +39,11 @@ export const elastic = {
   'scaling.policy.grow': ['scale up only', 'augmenter seulement', 'solo aumentar'],
   'scaling.policy.grow-shrink': ['scale up and down', 'augmenter et réduire', 'aumentar y reducir'],
   'scaling.policy.threshold': ['threshold ± 1', 'seuil ± 1', 'umbral ± 1'],
+  'scaling.waiting': [
+    'waiting for {count, plural, one {# worker} other {# workers}}',
+    'en attente de {count, plural, one {# worker} other {# workers}}',
+    'esperando {count, plural, one {# worker} other {# workers}}',
+  ],
   'scaling.verdict.enough': ['enough workers', 'assez de workers', 'hay suficientes workers'],
   'scaling.verdict.learning': [
     'not enough requests yet',

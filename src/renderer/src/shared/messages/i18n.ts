@@ -13,6 +13,7 @@ import { kubernetes } from './kubernetes.ts';
 import { latency } from './latency.ts';
 import { loadOutcome } from './load-outcome.ts';
 import { load } from './load.ts';
+import { sweep } from './sweep.ts';
 import { projects } from './projects.ts';
 import { repairs } from './repairs.ts';
 import { scenarios } from './scenarios.ts';
@@ -41,6 +42,7 @@ export const messages = {
   ...latency,
   ...load,
   ...loadOutcome,
+  ...sweep,
   ...projects,
   ...repairs,
   ...scenarios,

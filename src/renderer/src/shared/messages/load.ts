@@ -220,9 +220,9 @@ export const load = {
   'load.rerun': ['Run again', 'Relancer', 'Repetir'],
   'load.compare': ['Compare', 'Comparer', 'Comparar'],
   'load.compare-text': [
-    'Select two runs. If you select more, they are grouped by name.',
-    'Cochez deux essais. S’il y en a davantage, ceux du même nom forment un groupe.',
-    'Marque dos pruebas. Si son más, las del mismo nombre forman un grupo.',
+    'Runs with the same name form a group. A verdict needs two groups of 50 s each.',
+    'Les essais du même nom forment un groupe. Un verdict demande deux groupes de 50 s chacun.',
+    'Las pruebas del mismo nombre forman un grupo. Un veredicto necesita dos grupos de 50 s cada uno.',
   ],
   'load.compare-first': ['Before', 'Avant', 'Antes'],
   'load.compare-second': ['After', 'Après', 'Después'],

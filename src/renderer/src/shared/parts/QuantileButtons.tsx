@@ -31,7 +31,7 @@ export const QUANTILES: readonly { q: number; colour: Colour }[] = [
   { q: 0.9, colour: 'storage' },
   { q: 0.95, colour: 'unknown' },
   { q: 0.99, colour: 'retry' },
-  { q: 0.999, colour: 'accent' },
+  { q: 0.999, colour: 'text' },
   { q: 1, colour: 'dim' },
 ];
 

@@ -10,8 +10,8 @@ import { fireAndForget } from '../event-handlers.ts';
 import { t } from '../messages/i18n.ts';
 import { addFeed, keepReading } from '../stores/feeds.ts';
 
-/** The first that runs is shown, because a scenario runs a load test of its own. */
-const TESTS = ['scenarios', 'failover', 'resilience', 'load'] as const;
+/** The first that runs is shown, because a scenario and a sweep run load tests of their own. */
+const TESTS = ['scenarios', 'failover', 'resilience', 'sweep', 'load'] as const;
 type Test = (typeof TESTS)[number];
 
 const runningStore = createStore<Partial<Record<Test, boolean>>>(() => ({}));
@@ -35,6 +35,7 @@ function follow<T extends Test>(test: T, isRunning: (state: ItemOf<`${T}.follow`
 follow('scenarios', (state) => state !== null && state.phase !== 'over');
 follow('failover', (state) => state !== null && state.progress !== null);
 follow('resilience', (state) => state !== null && state.progress !== null);
+follow('sweep', (state) => state !== null && state.phase !== 'over');
 follow('load', ({ head }) => head !== null && !isOver(head.state));
 
 export const useRunningTest = (): Test | undefined =>

@@ -104,6 +104,8 @@ function describeCluster(body: JournalBody): EventText | null {
     }
     case 'load-started':
       return describe('asked', body.type, { by: t(`actor.${body.by}`) });
+    case 'load-rate-changed':
+      return describe('asked', body.type, {});
     case 'load-finished':
       return describe('plain', body.type, {
         state: t(`load.state.${body.state}`),

@@ -46,6 +46,9 @@ export function describeSettings({ enabled, policy, thresholdMs, minimum, maximu
 }
 
 /** The autoscaler's current verdict. */
-export function describeCurrentVerdict({ settings, verdict }: AutoscalerSnapshot): string {
+export function describeCurrentVerdict({ settings, verdict, active, desired }: AutoscalerSnapshot): string {
+  // The verdict is about the desired workers, also those that are still starting.
+  if (settings.enabled && verdict === 'enough' && active < desired)
+    return t('scaling.waiting', { count: desired - active });
   return settings.enabled ? t(`scaling.verdict.${verdict}`) : t('scaling.off');
 }

@@ -4,13 +4,18 @@
  */
 import { useElementSize } from '@mantine/hooks';
 import { useCallback } from 'react';
-import { HEAT_ROWS, heatRowOf, type HeatColumn } from '#core/shared/load/load-series.ts';
+import { HEAT_ROWS, heatRowMs, heatRowOf, type HeatColumn } from '#core/shared/load/load-series.ts';
+import { withUnit, type HeatFigure } from '#core/shared/chart/figure.ts';
+import { REPORT_TEXTS } from '#core/shared/load/report-texts.ts';
+import { t } from '../messages/i18n.ts';
 import { axisMs } from '#core/shared/format.ts';
 import { Canvas, type Draw } from './Canvas.tsx';
 import { prepareCanvas, strokeRule, type Colours, type Surface } from './canvas.ts';
 import { GUTTER, RIGHT, sparseMarks, TOP, xOfSecond, type PlotMark, type PlotRange } from './plot.ts';
 import { pointerHandlers, type PointerProps } from './chart-cursor.ts';
 import plots from './plots.module.css';
+import { Savable } from './Savable.tsx';
+import { timeAxisOf, type SavedAs } from './time-figure.ts';
 
 type Heat = {
   span: PlotRange;
@@ -20,19 +25,21 @@ type Heat = {
   marks: readonly PlotMark[];
 };
 
-type Props = Heat & PointerProps & { caption: string; height: number; cursor: number | null };
+type Props = Heat &
+  PointerProps & { caption: string; height: number; cursor: number | null; savedAs: Omit<SavedAs, 'title'> };
 
 const BOTTOM = 6;
 const AXIS_MS = [0.1, 1, 10, 100, 1_000, 10_000];
 
-export function HeatMap({ caption, height, cursor, span, columns, step, marks, ...pointerProps }: Props) {
+export function HeatMap({ caption, height, cursor, span, columns, step, marks, savedAs, ...pointerProps }: Props) {
   const { ref, width, height: drawnHeight } = useElementSize();
   const draw = useCallback<Draw>(
     (canvas, colours) => drawHeat(canvas, { span, columns, step, marks }, colours),
     [span, columns, step, marks],
   );
+  const title = t('chart.heat');
   return (
-    <>
+    <Savable title={title} figure={() => figureOf({ span, columns, step, marks }, { ...savedAs, title })}>
       <p className={plots['caption']}>{caption}</p>
       <div
         ref={ref}
@@ -43,8 +50,20 @@ export function HeatMap({ caption, height, cursor, span, columns, step, marks, .
         <Canvas draw={draw} width={width} height={drawnHeight} label={caption} />
         {cursor !== null && <i className={plots['cursor']} style={{ left: xOfSecond(width, span, cursor) }} />}
       </div>
-    </>
+    </Savable>
   );
+}
+
+function figureOf({ columns, step, marks }: Heat, savedAs: SavedAs): HeatFigure {
+  const { from, to } = usedRows(columns);
+  const bands = Array.from({ length: to - from }, (_, at) => ({
+    low: heatRowMs(from + at),
+    high: heatRowMs(from + at + 1),
+    counts: columns.map(({ cells }) => cells[from + at] ?? 0),
+  }));
+  const seconds = columns.map(({ second }) => second);
+  const titles = { yTitle: withUnit(t(REPORT_TEXTS.latency), 'ms'), countTitle: t(REPORT_TEXTS.counts) };
+  return { ...timeAxisOf(savedAs, seconds, marks), ...titles, kind: 'heat', step, bands };
 }
 
 function drawHeat(canvas: HTMLCanvasElement, { span, columns, step, marks }: Heat, colours: Colours): void {

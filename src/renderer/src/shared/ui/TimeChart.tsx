@@ -11,22 +11,15 @@ import {
   YAxis,
   type DotItemDotProps,
 } from 'recharts';
+import type { LineFigure } from '#core/shared/chart/figure.ts';
+import { decades, logBoundsOf, niceMax } from '#core/shared/chart/scales.ts';
 import type { Colour } from './canvas.ts';
-import {
-  decades,
-  GUTTER,
-  logBoundsOf,
-  markLabels,
-  RIGHT,
-  sparseMarks,
-  TOP,
-  xOfSecond,
-  type PlotMark,
-  type PlotRange,
-} from './plot.ts';
+import { GUTTER, markLabels, RIGHT, sparseMarks, TOP, xOfSecond, type PlotMark, type PlotRange } from './plot.ts';
 import { pointerHandlers, type PointerProps } from './chart-cursor.ts';
 import plots from './plots.module.css';
-import { niceMax, ticks } from './time-scale.ts';
+import { Savable } from './Savable.tsx';
+import { timeAxisOf, type SavedAs } from './time-figure.ts';
+import { ticks } from './time-scale.ts';
 
 export type ChartLine = {
   name: string;
@@ -59,6 +52,7 @@ type Props = PlotProps &
     caption: ReactNode;
     label: string;
     height: number;
+    savedAs: SavedAs & { yTitle: string };
     cursor?: number | null;
   };
 
@@ -69,11 +63,11 @@ const HALF_DIGIT = 3.7;
 const TICK_GAP = 110;
 const LABEL_HEIGHT = 14;
 
-export function TimeChart({ caption, label, height, cursor = null, onPoint, onPick, ...plot }: Props) {
+export function TimeChart({ caption, label, height, savedAs, cursor = null, onPoint, onPick, ...plot }: Props) {
   const { ref, width, height: drawnHeight } = useElementSize();
   const { span } = plot;
   return (
-    <>
+    <Savable title={savedAs.title} figure={() => figureOf(plot, savedAs)}>
       {caption !== null && <p className={plots['caption']}>{caption}</p>}
       <div
         ref={ref}
@@ -86,8 +80,20 @@ export function TimeChart({ caption, label, height, cursor = null, onPoint, onPi
         {width > 0 && <Lines {...plot} width={width} height={drawnHeight} />}
         {cursor !== null && <i className={plots['cursor']} style={{ left: xOfSecond(width, span, cursor) }} />}
       </div>
-    </>
+    </Savable>
   );
+}
+
+function figureOf({ seconds, lines, limits = [], marks, axis }: PlotProps, savedAs: Props['savedAs']): LineFigure {
+  const series = lines.map(({ colour, ...line }) => ({ ...line, isFailure: colour === 'error' }));
+  return {
+    ...timeAxisOf(savedAs, seconds, marks),
+    kind: 'lines',
+    yTitle: savedAs.yTitle,
+    yScale: axis,
+    series,
+    limits,
+  };
 }
 
 type Sized = PlotProps & { width: number; height: number };

@@ -9,8 +9,8 @@ export const TOP = 8;
 /** The range of a time axis, in seconds since the start of a run or since the Unix epoch. */
 export type PlotRange = { from: number; to: number };
 
-/** A vertical marker. A chart writes `label` above it, as far as there is room. */
-export type PlotMark = { second: number; colour: Colour; label?: string };
+/** A vertical marker. A chart writes `label` above it, as far as there is room. Only a saved chart has `savedLabel`. */
+export type PlotMark = { second: number; colour: Colour; label?: string; savedLabel?: string };
 
 export const xOfSecond = (width: number, { from, to }: PlotRange, second: number): number =>
   GUTTER + ((second - from) / Math.max(1e-9, to - from)) * (width - GUTTER - RIGHT);
@@ -19,21 +19,6 @@ export const xOfSecond = (width: number, { from, to }: PlotRange, second: number
 export function secondAtX(width: number, { from, to }: PlotRange, x: number): number | null {
   const fraction = (x - GUTTER) / (width - GUTTER - RIGHT);
   return fraction < 0 || fraction > 1 ? null : from + fraction * (to - from);
-}
-
-/** Log axis bounds: the powers of ten that enclose all positive values. */
-export function logBoundsOf(values: readonly number[]): { low: number; high: number } {
-  const positive = values.filter((value) => value > 0);
-  if (positive.length === 0) return { low: 0.1, high: 100 };
-  const low = 10 ** Math.floor(Math.log10(Math.min(...positive)));
-  const high = 10 ** Math.ceil(Math.log10(Math.max(...positive) * 1.001));
-  return { low, high: Math.max(high, low * 10) };
-}
-
-export function decades(low: number, high: number): number[] {
-  const ticks: number[] = [];
-  for (let tick = low; tick <= high * 1.001; tick *= 10) ticks.push(Number(tick.toPrecision(3)));
-  return ticks;
 }
 
 const MARK_GAP_MIN_PX = 8;

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { axisStart, nearest, niceMax, ticks, xOf, type TimeScale } from './time-scale.ts';
+import { niceMax } from '#core/shared/chart/scales.ts';
+import { axisStart, nearest, ticks, xOf, type TimeScale } from './time-scale.ts';
 
 const scale: TimeScale = { fromMs: 0, toMs: 300_000, width: 1_000 };
 

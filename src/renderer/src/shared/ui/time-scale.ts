@@ -34,14 +34,6 @@ export function ticks(scale: TimeScale, spacing: number): number[] {
   return result;
 }
 
-/** Rounds `largest` up to 1, 2 or 5 times a power of ten, so that an axis maximum rarely changes. */
-export function niceMax(largest: number): number {
-  if (!(largest > 0)) return 1;
-  const power = 10 ** Math.floor(Math.log10(largest));
-  for (const factor of [1, 2, 5]) if (largest <= factor * power) return factor * power;
-  return 10 * power;
-}
-
 /** Returns the index of the time drawn nearest to `x`, or null if none is within `reach` pixels. */
 export function nearest(scale: TimeScale, times: readonly number[], x: number, reach: number): number | null {
   let best: number | null = null;

@@ -2,7 +2,8 @@
 import { useMemo } from 'react';
 import type { JournalEvent } from '#core/shared/state/journal.ts';
 import type { LatencyHistory } from '#core/shared/latency/latency-history.ts';
-import { quantileName } from '#core/shared/load/plan-text.ts';
+import { withUnit } from '#core/shared/chart/figure.ts';
+import { REPORT_TEXTS } from '#core/shared/load/report-texts.ts';
 import { axisCount, axisMs, formatCount, formatMs, formatRate } from '#core/shared/format.ts';
 import { t } from '../../messages/i18n.ts';
 import { describeFault } from '../../parts/describe-fault.ts';
@@ -14,7 +15,7 @@ import { useEventsBetween } from '../../stores/events-between.ts';
 import { useEvents } from '../../stores/cluster-store.ts';
 import { formatTimestamp } from '../../ui/format-clock.ts';
 import { HeatMap } from '../../ui/HeatMap.tsx';
-import { GUTTER, RIGHT } from '../../ui/plot.ts';
+import { GUTTER, RIGHT, type PlotMark } from '../../ui/plot.ts';
 import { useCursor } from '../../ui/chart-cursor.ts';
 import { TimeChart, type ChartLine } from '../../ui/TimeChart.tsx';
 import plots from '../../ui/plots.module.css';
@@ -40,15 +41,13 @@ export function Charts({ title, history, quantiles, fromMs, toMs, sinceMs }: Pro
   const marks = useMemo(() => marksOf(events).filter(({ atMs }) => atMs >= (sinceMs ?? 0)), [events, sinceMs]);
   const faults = useFaults(events, fromMs);
   const timeSteps = useMemo(() => steps(history, fromMs, toMs), [history, fromMs, toMs]);
-  const chartMarks = useMemo(() => marks.map(({ atMs, colour }) => ({ second: atMs / 1_000, colour })), [marks]);
-  const labelledMarks = useMemo(
-    () => marks.map(({ atMs, colour, description }) => ({ second: atMs / 1_000, colour, label: description.text })),
-    [marks],
-  );
+  const chartMarks = useMemo(() => plotMarks(marks, 'savedLabel'), [marks]);
+  const labelledMarks = useMemo(() => plotMarks(marks, 'label'), [marks]);
   const { seconds, percentiles, rate } = useLines(timeSteps, stepMs, quantiles);
   const times = useMemo(() => timeText(toMs - fromMs), [fromMs, toMs]);
   const columns = useMemo(() => heatColumns(history), [history]);
   const shared = { span, marks: chartMarks, cursor, onPoint: setCursor, onPick: pick };
+  const savedAs = { subtitle: title, epochS: 0 };
   return (
     <div
       className={plots['charts']}
@@ -64,6 +63,7 @@ export function Charts({ title, history, quantiles, fromMs, toMs, sinceMs }: Pro
         marks={labelledMarks}
         caption={t('latency.percentiles')}
         label={t('latency.chart-label', { series: title })}
+        savedAs={{ ...savedAs, title: t(REPORT_TEXTS.latency), yTitle: withUnit(t(REPORT_TEXTS.latency), 'ms') }}
         height={200}
         axis="log"
         format={axisMs}
@@ -78,12 +78,20 @@ export function Charts({ title, history, quantiles, fromMs, toMs, sinceMs }: Pro
         right={RIGHT}
         caption={<p className={plots['caption']}>{t('faults.strip')}</p>}
       />
-      <HeatMap {...shared} caption={t('latency.heat')} height={132} columns={columns} step={stepMs / 1_000} />
+      <HeatMap
+        {...shared}
+        savedAs={savedAs}
+        caption={t('latency.heat')}
+        height={132}
+        columns={columns}
+        step={stepMs / 1_000}
+      />
       <TimeChart
         {...shared}
         seconds={seconds}
         caption={t('latency.rate')}
         label={t('latency.rate')}
+        savedAs={{ ...savedAs, title: t(REPORT_TEXTS.throughput), yTitle: t(REPORT_TEXTS['requests-chart']) }}
         height={100}
         axis="linear"
         format={axisCount}
@@ -94,6 +102,9 @@ export function Charts({ title, history, quantiles, fromMs, toMs, sinceMs }: Pro
   );
 }
 
+const plotMarks = (marks: readonly ChartMark[], field: 'label' | 'savedLabel'): PlotMark[] =>
+  marks.map(({ atMs, colour, description }) => ({ second: atMs / 1_000, colour, [field]: description.text }));
+
 /** Chart series, memoised until there are new measurements. */
 function useLines(timeSteps: Steps, stepMs: number, quantiles: readonly number[]) {
   // Plot each value at the midpoint of its step.
@@ -101,14 +112,14 @@ function useLines(timeSteps: Steps, stepMs: number, quantiles: readonly number[]
   const percentiles = useMemo<ChartLine[]>(
     () =>
       quantiles.map((q, index) => ({
-        name: quantileName(q),
+        name: quantileLabel(q),
         colour: colourOf(q),
         values: timeSteps.map(({ point }) => point?.values[index] ?? null),
       })),
     [quantiles, timeSteps],
   );
   const rate = useMemo<ChartLine[]>(
-    () => [{ name: 'rate', colour: 'compute', values: ratesOf(timeSteps, stepMs) }],
+    () => [{ name: t('latency.requests'), colour: 'compute', values: ratesOf(timeSteps, stepMs) }],
     [timeSteps, stepMs],
   );
   return { seconds, percentiles, rate };

@@ -7,11 +7,13 @@ import { quantileMs } from '#core/shared/load/latency-counts.ts';
 import type { LoadRun } from '#core/shared/load/load-run.ts';
 import { headline, measured } from '#core/shared/load/load-summary.ts';
 import { quantileName } from '#core/shared/load/plan-text.ts';
-import { fixed, formatMs } from '#core/shared/format.ts';
+import { fixed } from '#core/shared/format.ts';
 import { t } from '../../messages/i18n.ts';
 import { Table } from '../../ui/Table.tsx';
 import { Section } from '../../ui/layout.tsx';
 import { RunOutcome } from './RunOutcome.tsx';
+import { ScalingView } from './ScalingView.tsx';
+import { quantileText } from './tables.tsx';
 import { translateReport } from './export-run.ts';
 import { loadStore, openRun, useLoad } from './load-store.ts';
 
@@ -33,8 +35,8 @@ function sidesOf(runs: readonly LoadRun[]): Sides {
   return { first: inOrder.slice(0, half), second: inOrder.slice(half) };
 }
 
-/** Loads the runs selected for comparison and splits them into two groups. Null until all of them have loaded. */
-function useSides(): Sides | null {
+/** Loads the runs selected for comparison. Null until all of them have loaded. */
+function useTickedRuns(): LoadRun[] | null {
   const ticked = useLoad((state) => state.ticked);
   const opened = useLoad((state) => state.opened);
   useEffect(() => {
@@ -42,44 +44,55 @@ function useSides(): Sides | null {
   }, [ticked]);
   return useMemo(() => {
     const runs = [...ticked].flatMap((run) => opened.get(run) ?? []);
-    return runs.length === ticked.size ? sidesOf(runs) : null;
+    return runs.length === ticked.size ? runs : null;
   }, [ticked, opened]);
 }
 
-/** Compares two groups of saved runs: the latency ratio, its confidence interval and significance. */
+/** Plots the selected runs by name. Two groups also get a verdict, unless they are the steps of a sweep. */
 export function CompareView() {
-  const sides = useSides();
-  const [quantile, setQuantile] = useState<number>(0.95);
-  const result = useMemo(
-    () => sides && compareRuns(sides.first, sides.second, { quantile, random: createRandom('compare').next }),
-    [sides, quantile],
-  );
-  if (sides === null || result === null) return <Skeleton height={240} />;
+  const runs = useTickedRuns();
+  if (runs === null) return <Skeleton height={240} />;
+  const step = runs.every((run) => run.step?.id === runs[0]?.step?.id) ? runs[0]?.step : undefined;
+  const names = new Set(runs.map(({ name }) => name)).size;
   return (
     <div className="stack">
-      <div className="row">
-        <h2>{t('load.compare')}</h2>
-        <span className="row push">
-          <SegmentedControl
-            aria-label={t('load.compare-at')}
-            data={COMPARED_QUANTILES.map((q) => ({ value: q, label: quantileName(q) }))}
-            value={quantile}
-            onChange={setQuantile}
-          />
-          <Button onClick={() => loadStore.setState({ comparing: false })}>{t('load.back')}</Button>
-        </span>
+      <div className="row between">
+        <h2>{step === undefined ? t('load.compare') : t('sweep.title', { name: step.sweep.name })}</h2>
+        <Button onClick={() => loadStore.setState({ comparing: false })}>{t('load.back')}</Button>
       </div>
-      <div className="alert" data-tone={TONES[result.difference]} role="status">
-        <strong>{t(`load.difference.${result.difference}`)}</strong>
-        {explain(result).map((sentence) => (
-          <p key={sentence}>{sentence}</p>
-        ))}
-      </div>
-      <div className="stack">
-        <SideTable title={t('load.compare-first')} runs={sides.first} />
-        <SideTable title={t('load.compare-second')} runs={sides.second} />
-      </div>
+      {step === undefined && names <= 2 && <TwoGroups runs={runs} />}
+      {(step !== undefined || names > 1) && <ScalingView runs={runs} />}
     </div>
+  );
+}
+
+/** Compares two groups of saved runs: the latency ratio, its confidence interval and significance. */
+function TwoGroups({ runs }: { runs: readonly LoadRun[] }) {
+  const sides = useMemo(() => sidesOf(runs), [runs]);
+  const [quantile, setQuantile] = useState<number>(0.95);
+  const result = useMemo(
+    () => compareRuns(sides.first, sides.second, { quantile, random: createRandom('compare').next }),
+    [sides, quantile],
+  );
+  return (
+    <>
+      <div className="alert row between" data-tone={result.isUnlike ? 'retry' : TONES[result.difference]}>
+        <div role="status">
+          <strong>{t(`load.difference.${result.difference}`)}</strong>
+          {explain(result).map((sentence) => (
+            <p key={sentence}>{sentence}</p>
+          ))}
+        </div>
+        <SegmentedControl
+          aria-label={t('load.compare-at')}
+          data={COMPARED_QUANTILES.map((q) => ({ value: q, label: quantileName(q) }))}
+          value={quantile}
+          onChange={setQuantile}
+        />
+      </div>
+      <SideTable title={t('load.compare-first')} runs={sides.first} />
+      <SideTable title={t('load.compare-second')} runs={sides.second} />
+    </>
   );
 }
 
@@ -99,6 +112,7 @@ function explain(comparison: Comparison): string[] {
   for (const side of ['first', 'second'] as const)
     if (isAmongFailed[side]) sentences.push(t(`load.among-failed.${side}`, { quantile }));
   if (period !== null) sentences.push(t('load.period', { from: period.fromS, to: period.toS, p: pText(period.p) }));
+  if (comparison.isUnlike) sentences.unshift(t('load.unlike'));
   if (comparison.isWithinLag) sentences.push(t('load.within-lag'));
   if (excluded > 0) sentences.push(t('load.excluded', { count: excluded }));
   const isTooShort = difference === 'not-enough-data' && Math.min(first, second) < UNITS_MIN;
@@ -110,11 +124,6 @@ function explain(comparison: Comparison): string[] {
 
 function SideTable({ title, runs }: { title: string; runs: readonly LoadRun[] }) {
   const rows = runs.map((run) => ({ run, population: headline(measured(run.seconds, run.plan), run.plan) }));
-  const formatQuantile = (ms: number | null): string => {
-    if (ms === null) return '–';
-    // A quantile is infinite if it falls among the failed requests.
-    return Number.isFinite(ms) ? formatMs(ms) : translateReport('among-failed');
-  };
   return (
     <Section title={title}>
       <Table
@@ -127,7 +136,7 @@ function SideTable({ title, runs }: { title: string; runs: readonly LoadRun[] })
           ...TABLE_QUANTILES.map((q) => ({
             title: quantileName(q),
             num: true,
-            cell: ({ population }: (typeof rows)[number]) => formatQuantile(quantileMs(population, q)),
+            cell: ({ population }: (typeof rows)[number]) => quantileText(quantileMs(population, q)),
           })),
           { title: translateReport('verdict'), cell: ({ run }) => <RunOutcome head={run} /> },
         ]}

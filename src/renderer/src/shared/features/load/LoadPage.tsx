@@ -13,6 +13,7 @@ import { EmptyState, Page } from '../../ui/layout.tsx';
 import { CompareView } from './CompareView.tsx';
 import { RunOutcome } from './RunOutcome.tsx';
 import { RunView } from './RunView.tsx';
+import { SweepProgress } from './SweepFields.tsx';
 import { PlanForm } from './PlanForm.tsx';
 import { loadStore, openLoadPage, removeRun, showRun, toggleCompared, useLoad } from './load-store.ts';
 import styles from './load.module.css';
@@ -42,7 +43,8 @@ export function LoadPage() {
             </div>
           )}
         </section>
-        <div tabIndex={0} role="group" aria-label={t('page.load')}>
+        <div className="stack" tabIndex={0} role="group" aria-label={t('page.load')}>
+          <SweepProgress />
           <Main />
         </div>
       </div>
@@ -54,6 +56,7 @@ export function LoadPage() {
 function Main() {
   const comparing = useLoad((state) => state.comparing);
   const live = useLoad((state) => state.live);
+  const isSweeping = useLoad(({ sweep }) => sweep !== null && sweep.phase !== 'over');
   const progress = useLoad((state) => state.progress);
   const selectedId = useLoad((state) => state.shown);
   const saved = useLoad((state) => (state.shown === null ? undefined : state.opened.get(state.shown)));
@@ -63,7 +66,7 @@ function Main() {
   const displayedRun = saved ?? (isOfEarlierCluster ? null : live);
   if (comparing) return <CompareView />;
   if (selectedId !== null && saved === undefined) return <Skeleton height={240} />;
-  if (displayedRun === null) return <NoRun />;
+  if (displayedRun === null) return isSweeping ? null : <NoRun />;
   // Changing the key remounts the view, which discards the previous run's state.
   return <RunView key={displayedRun.run} run={displayedRun} progress={saved === undefined ? progress : null} />;
 }

@@ -1,19 +1,18 @@
 /** A load run's time charts: the overview, and the detailed ones with their shared axis and cursor. */
 import { SegmentedControl, Select } from '@mantine/core';
 import { type ComponentProps, type ReactNode, useMemo, useState } from 'react';
+import { withUnit } from '#core/shared/chart/figure.ts';
 import type { LoadMark, LoadRun } from '#core/shared/load/load-run.ts';
 import { secondAt, type LoadPoint } from '#core/shared/load/load-series.ts';
 import { basisOf } from '#core/shared/load/load-summary.ts';
 import { formatThreshold, quantileName } from '#core/shared/load/plan-text.ts';
-import { axisCount, axisMs, axisSeconds, axisWhole, formatCount, formatMs, formatRate } from '#core/shared/format.ts';
+import { axisCount, axisMs, axisSeconds, axisWhole, formatMs, formatRate } from '#core/shared/format.ts';
 import { t } from '../../messages/i18n.ts';
 import { FaultStrip } from '../../parts/FaultStrip.tsx';
 import { colourOf as quantileColour, QuantileButtons, quantileLabel, QUANTILES } from '../../parts/QuantileButtons.tsx';
 import { describeEvent } from '../../parts/describe-event.ts';
-import { describeFault } from '../../parts/describe-fault.ts';
-import { faultsAt, faultSpans, type FaultSpan } from '../../parts/fault-spans.ts';
+import { faultSpans } from '../../parts/fault-spans.ts';
 import { HeatMap } from '../../ui/HeatMap.tsx';
-import { ReadoutLine, ReadoutValue as Value } from '../../ui/Readout.tsx';
 import { Section } from '../../ui/layout.tsx';
 import { TimeChart, type ChartLine } from '../../ui/TimeChart.tsx';
 import { legendStyle, type Colour } from '../../ui/canvas.ts';
@@ -21,6 +20,7 @@ import { GUTTER, RIGHT, type PlotMark, type PlotRange } from '../../ui/plot.ts';
 import plots from '../../ui/plots.module.css';
 import type { EventImpact } from './event-costs.ts';
 import { translateReport } from './export-run.ts';
+import { Readout } from './RunReadout.tsx';
 import styles from './load.module.css';
 import { cachedHeat, cachedPoints, failingPeriods, stepOf } from './load-points.ts';
 
@@ -42,10 +42,14 @@ export function OverviewChart({ run, incidents }: { run: LoadRun; incidents: rea
         second,
         colour: markColour(mark),
         label: `${at + 1} ${describeEvent(mark, run.marks)?.text ?? ''}`,
+        savedLabel: describeEvent(mark, run.marks)?.text ?? '',
       })),
     [incidents, run.marks],
   );
-  const unlabelledMarks = useMemo(() => marks.map(({ second, colour }) => ({ second, colour })), [marks]);
+  const unlabelledMarks = useMemo(
+    () => marks.map(({ second, colour, savedLabel }) => ({ second, colour, savedLabel })),
+    [marks],
+  );
   const chosen = useMemo(() => {
     const limited = plan.thresholds.flatMap((limit) => (limit.metric === 'latency' ? limit.quantile : []));
     const shown = [...OVERVIEW_QUANTILES, ...limited];
@@ -67,7 +71,7 @@ export function OverviewChart({ run, incidents }: { run: LoadRun; incidents: rea
   );
   return (
     <Section title={t('load.chart.overview')}>
-      <RateChart {...{ span, marks, points, cursor }} onPoint={setCursor} />
+      <RateChart {...{ run, span, marks, points, cursor }} onPoint={setCursor} />
       <LatencyChart
         {...view}
         {...{ span, failures }}
@@ -91,10 +95,7 @@ export function RunCharts({ run, workers }: { run: LoadRun; workers: readonly st
   const [cursor, setCursor] = useState<number | null>(null);
   const points = useMemo(() => cachedPoints(seconds), [seconds]);
   const filtered = useMemo(() => (worker === '' ? points : cachedPoints(seconds, worker)), [seconds, points, worker]);
-  const marks = useMemo(
-    () => run.marks.map((mark) => ({ second: secondAt(seconds, mark.atMs), colour: markColour(mark) })),
-    [run.marks, seconds],
-  );
+  const marks = useMemo(() => plotMarksOf({ marks: run.marks, seconds }), [run.marks, seconds]);
   const faults = useMemo(() => faultSpans(run.marks), [run.marks]);
   const { from, to } = spanOf(run);
   const span = useMemo(() => ({ from, to }), [from, to]);
@@ -103,7 +104,7 @@ export function RunCharts({ run, workers }: { run: LoadRun; workers: readonly st
   const runBasis = isOpen ? basis : 'service';
   // Per-worker latencies exist only for the `intended` basis, which measures from the request's scheduled time.
   const latencyBasis = worker === '' ? runBasis : 'intended';
-  const shared = { span, marks, cursor, onPoint: setCursor };
+  const shared = { run, span, marks, cursor, onPoint: setCursor };
   const caption = <LatencyCaption basis={latencyBasis} chosen={chosen} choose={setChosen} />;
   return (
     <Section
@@ -136,7 +137,7 @@ export function RunCharts({ run, workers }: { run: LoadRun; workers: readonly st
       }
     >
       <Readout run={run} points={points} faults={faults} cursor={cursor} chosen={chosen} basis={runBasis} />
-      <LatencyChart {...shared} points={filtered} chosen={chosen} caption={caption} basis={latencyBasis} run={run} />
+      <LatencyChart {...shared} points={filtered} chosen={chosen} caption={caption} basis={latencyBasis} />
       <FaultStrip
         spans={faults}
         {...span}
@@ -146,9 +147,9 @@ export function RunCharts({ run, workers }: { run: LoadRun; workers: readonly st
         right={RIGHT}
         caption={<p className={plots['caption']}>{t('faults.strip')}</p>}
       />
-      <HeatChart {...shared} run={run} field={runBasis === 'service' ? 'service' : 'intended'} />
+      <HeatChart {...shared} field={runBasis === 'service' ? 'service' : 'intended'} />
       <ErrorsChart {...shared} points={points} />
-      <WorkersChart {...shared} points={points} />
+      {points.some(({ ready }) => ready !== null) && <WorkersChart {...shared} points={points} />}
     </Section>
   );
 }
@@ -163,6 +164,7 @@ function LatencyCaption({ basis, ...buttons }: { basis: Basis } & ComponentProps
 }
 
 type Shared = {
+  run: LoadRun;
   span: PlotRange;
   marks: readonly PlotMark[];
   cursor: number | null;
@@ -174,14 +176,14 @@ type ChartProps = Shared & { points: readonly LoadPoint[] };
 const useSeconds = (points: readonly LoadPoint[]) => useMemo(() => points.map(({ second }) => second + 0.5), [points]);
 const lastComplete = (points: readonly LoadPoint[]): LoadPoint | undefined => points.at(-2) ?? points.at(-1);
 
-function RateChart({ points, ...shared }: ChartProps) {
+function RateChart({ run, points, ...shared }: ChartProps) {
   const last = lastComplete(points);
   const values = last ? [last.offered, last.ok, last.errors].map((rate) => formatRate(rate)).join(', ') : '–';
   const lines = useMemo<ChartLine[]>(
     () => [
-      { name: 'offered', colour: 'dim', values: points.map((point) => point.offered), dashed: true },
-      { name: 'ok', colour: 'compute', values: points.map((point) => point.ok) },
-      { name: 'failed', colour: 'error', values: points.map((point) => point.errors + point.notSent) },
+      { name: translateReport('offered'), colour: 'dim', values: points.map((point) => point.offered), dashed: true },
+      { name: translateReport('ok'), colour: 'compute', values: points.map((point) => point.ok) },
+      { name: translateReport('failed'), colour: 'error', values: points.map((point) => point.errors + point.notSent) },
     ],
     [points],
   );
@@ -191,6 +193,7 @@ function RateChart({ points, ...shared }: ChartProps) {
       seconds={useSeconds(points)}
       caption={t('load.chart.rate')}
       label={t('load.chart.latest', { chart: t('load.chart.rate'), values })}
+      savedAs={{ title: translateReport('throughput'), subtitle: run.name, yTitle: translateReport('requests-chart') }}
       height={110}
       lines={lines}
       axis="linear"
@@ -205,7 +208,6 @@ type LatencyProps = ChartProps & {
   failures?: readonly PlotRange[];
   formatTime?: (second: number) => string;
   basis: Basis;
-  run: LoadRun;
 };
 
 function LatencyChart({ points, chosen, basis, run, ...shared }: LatencyProps) {
@@ -229,6 +231,7 @@ function LatencyChart({ points, chosen, basis, run, ...shared }: LatencyProps) {
       {...shared}
       seconds={useSeconds(points)}
       label={t('load.chart.latest', { chart: title, values: latest.join(', ') || '–' })}
+      savedAs={{ title: translateReport('latency-chart'), subtitle: run.name, yTitle: withUnit(title, 'ms') }}
       height={180}
       lines={lines}
       limits={limits}
@@ -242,7 +245,7 @@ function latencyLines(points: readonly LoadPoint[], chosen: ReadonlySet<number>,
   return QUANTILES.flatMap(({ q, colour }, index) => {
     if (!chosen.has(q)) return [];
     const line = (field: 'intended' | 'service'): ChartLine => ({
-      name: `${field} ${q}`,
+      name: basis === 'both' ? `${quantileLabel(q)} · ${t(`load.basis.${field}`)}` : quantileLabel(q),
       colour,
       values: points.map((point) => point[field][index] ?? null),
       dashed: basis === 'both' && field === 'service',
@@ -251,10 +254,19 @@ function latencyLines(points: readonly LoadPoint[], chosen: ReadonlySet<number>,
   });
 }
 
-function HeatChart({ run, field, ...shared }: Shared & { run: LoadRun; field: 'intended' | 'service' }) {
+function HeatChart({ run, field, ...shared }: Shared & { field: 'intended' | 'service' }) {
   const { seconds } = run;
   const columns = useMemo(() => cachedHeat(seconds, field), [seconds, field]);
-  return <HeatMap {...shared} caption={t('load.chart.heat')} height={120} columns={columns} step={stepOf(seconds)} />;
+  return (
+    <HeatMap
+      {...shared}
+      savedAs={{ subtitle: run.name }}
+      caption={t('load.chart.heat')}
+      height={120}
+      columns={columns}
+      step={stepOf(seconds)}
+    />
+  );
 }
 
 const KIND_COLOURS: readonly Colour[] = ['error', 'retry', 'unknown', 'accent', 'storage', 'dim'];
@@ -262,7 +274,7 @@ const KIND_COLOURS: readonly Colour[] = ['error', 'retry', 'unknown', 'accent', 
 const colourOf = (index: number): Colour => KIND_COLOURS[index % KIND_COLOURS.length] ?? 'error';
 
 /** Chart of errors over time, with one line per error kind. Renders nothing if there are no errors. */
-function ErrorsChart({ points, ...shared }: ChartProps) {
+function ErrorsChart({ run, points, ...shared }: ChartProps) {
   const seconds = useSeconds(points);
   const lines = useMemo(() => {
     const kinds = [...new Set(points.flatMap((point) => Object.keys(point.kinds)))].sort();
@@ -289,18 +301,20 @@ function ErrorsChart({ points, ...shared }: ChartProps) {
         </>
       }
       label={t('load.chart.latest', { chart: title, values: lines.map(({ name }) => name).join(', ') })}
+      savedAs={{ title, subtitle: run.name, yTitle: translateReport('requests-chart') }}
       height={72}
       lines={lines}
       axis="linear"
       format={axisCount}
+      formatTime={axisSeconds}
     />
   );
 }
 
-function WorkersChart({ points, ...shared }: ChartProps) {
+function WorkersChart({ run, points, ...shared }: ChartProps) {
   const seconds = useMemo(() => points.map(({ second }) => second), [points]);
   const lines = useMemo<ChartLine[]>(
-    () => [{ name: 'ready', colour: 'ok', values: points.map((point) => point.ready), stepped: true }],
+    () => [{ name: t('load.chart.workers'), colour: 'ok', values: points.map((point) => point.ready), stepped: true }],
     [points],
   );
   const title = t('load.chart.workers');
@@ -309,6 +323,7 @@ function WorkersChart({ points, ...shared }: ChartProps) {
       {...shared}
       seconds={seconds}
       caption={title}
+      savedAs={{ title, subtitle: run.name, yTitle: title }}
       label={t('load.chart.latest', { chart: title, values: String(points.at(-1)?.ready ?? '–') })}
       height={72}
       lines={lines}
@@ -319,51 +334,14 @@ function WorkersChart({ points, ...shared }: ChartProps) {
   );
 }
 
-type ReadoutProps = {
-  run: LoadRun;
-  points: LoadPoint[];
-  faults: readonly FaultSpan[];
-  cursor: number | null;
-  chosen: ReadonlySet<number>;
-  basis: 'intended' | 'service' | 'both';
-};
-
-/** The readout lists events within this many seconds of the cursor. */
-const CURSOR_RADIUS_S = 1;
-
-/** Converts a second of the run to a wall-clock timestamp in ms. */
-function wallClockOf({ seconds }: LoadRun, second: number): number {
-  const row = seconds.findLast((entry) => entry.second <= second);
-  return row === undefined ? 0 : row.atMs + (second - row.second) * 1_000;
-}
-
-/** Text line that shows the request counts, latencies, faults and events at the chart cursor. */
-function Readout({ run, points, faults, cursor, chosen, basis }: ReadoutProps) {
-  const point = cursor === null ? undefined : points.findLast((entry) => entry.second <= cursor);
-  if (cursor === null || point === undefined) return <ReadoutLine>{t('load.cursor-none')}</ReadoutLine>;
-  const field = basis === 'service' ? 'service' : 'intended';
-  const nearMarks = run.marks.filter((mark) => Math.abs(secondAt(run.seconds, mark.atMs) - cursor) <= CURSOR_RADIUS_S);
-  const labels = [
-    ...faultsAt(faults, wallClockOf(run, cursor)).map(({ spec }) => describeFault(spec)),
-    ...nearMarks.flatMap((mark) => describeEvent(mark, run.marks)?.text ?? []),
-  ];
-  return (
-    <ReadoutLine>
-      <strong>{t('load.cursor', { at: point.second })}</strong>
-      <Value name={translateReport('offered')} value={formatCount(point.offered)} />
-      <Value name={translateReport('ok')} value={formatCount(point.ok)} />
-      <Value name={translateReport('failed')} value={formatCount(point.errors + point.notSent)} />
-      {QUANTILES.map(({ q }, index) => {
-        const value = point[field][index];
-        if (!chosen.has(q)) return null;
-        return <Value key={q} name={quantileLabel(q)} value={formatMs(value)} />;
-      })}
-      {labels.length > 0 && <em>{labels.join(' · ')}</em>}
-    </ReadoutLine>
-  );
-}
-
 const FAILURE_EVENTS: ReadonlySet<string> = new Set(['node-kill-asked', 'node-exited', 'node-failed', 'engine-lost']);
+
+const plotMarksOf = ({ marks, seconds }: Pick<LoadRun, 'marks' | 'seconds'>): PlotMark[] =>
+  marks.map((mark) => ({
+    second: secondAt(seconds, mark.atMs),
+    colour: markColour(mark),
+    savedLabel: describeEvent(mark, marks)?.text ?? '',
+  }));
 
 function markColour({ body }: LoadMark): Colour {
   if (FAILURE_EVENTS.has(body.type)) return 'error';

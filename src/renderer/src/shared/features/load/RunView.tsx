@@ -13,6 +13,7 @@ import {
 import { basisOf, type LoadSummary } from '#core/shared/load/load-summary.ts';
 import { formatThreshold } from '#core/shared/load/plan-text.ts';
 import { coverageText, inconclusiveTexts, invalidTexts, thresholdTexts } from '#core/shared/load/report-numbers.ts';
+import { servedFigure } from '#core/shared/load/served-by.ts';
 import { formatElapsed, formatCount, formatMs, formatRate } from '#core/shared/format.ts';
 import { killNodes } from '../../actions.ts';
 import { StopTest } from '../../parts/RunningTest.tsx';
@@ -22,12 +23,14 @@ import { readyNodes, useCluster } from '../../stores/cluster-store.ts';
 import { Outcome, toneOf } from '../../ui/StateText.tsx';
 import { TextArea, TextBox } from '../../ui/fields.tsx';
 import { Section } from '../../ui/layout.tsx';
+import { FigureView } from '../../ui/FigureView.tsx';
+import { RateSlider } from './RateSlider.tsx';
 import { OverviewChart, RunCharts } from './RunCharts.tsx';
 import { saturationRate } from './saturation-rate.ts';
 import { draftOf } from './draft.ts';
 import { incidentImpacts } from './event-costs.ts';
 import { exportRun, translateReport, type ExportKind } from './export-run.ts';
-import { annotateRun, loadStore, pauseLoad, startLoad, summaryOf } from './load-store.ts';
+import { annotateRun, loadStore, pauseLoad, showSweep, startLoad, summaryOf } from './load-store.ts';
 import styles from './load.module.css';
 import { IncidentImpactTable, CountsTable, Figures, LatencyTable, ThresholdTable, WorkerTable } from './tables.tsx';
 
@@ -37,12 +40,16 @@ export function RunView({ run, progress }: Props) {
   // Redraw the results only when the run has a new second of data, or is not running. React's deferred rendering is not
   // used, because on a busy machine it might never complete.
   const [rendered, setRendered] = useState(run);
+  const { loop } = run.plan;
   const isRedrawDue = run.state !== 'running' || run.seconds.length !== rendered.seconds.length;
   if (rendered !== run && isRedrawDue) setRendered(run);
   return (
     <div className="stack">
       <RunHead run={run} />
       {!isOver(run.state) && progress !== null && <RunProgress plan={run.plan} progress={progress} />}
+      {run.state === 'running' && run.step === undefined && loop.kind === 'open' && (
+        <RateSlider run={run} load={loop} runMs={progress?.runMs ?? 0} />
+      )}
       <Results run={rendered} />
     </div>
   );
@@ -54,6 +61,7 @@ const Results = memo(function Results({ run }: { run: LoadRun }) {
   const { plan, state, seconds, marks } = run;
   const summary = useMemo(() => summaryOf(run), [run]);
   const incidents = useMemo(() => incidentImpacts({ plan, seconds, marks }, INCIDENTS_MAX), [plan, seconds, marks]);
+  const served = isOver(state) ? servedFigure(run, translateReport) : null;
   const [showsDetails, setShowsDetails] = useState(false);
   return (
     <>
@@ -61,6 +69,11 @@ const Results = memo(function Results({ run }: { run: LoadRun }) {
       <Figures summary={summary} plan={plan} />
       <OverviewChart run={run} incidents={incidents.rows} />
       {incidents.rows.length > 0 && <IncidentImpactTable {...incidents} marks={marks} />}
+      {served !== null && (
+        <section className="section" aria-label={served.title}>
+          <FigureView figure={served} />
+        </section>
+      )}
       {run.cleanedUp && <p className="hint">{t('load.cleaned-up', run.cleanedUp)}</p>}
       <details onToggle={({ currentTarget }) => setShowsDetails(currentTarget.open)}>
         <summary>{t('load.details')}</summary>
@@ -90,6 +103,7 @@ function Details({ run, summary }: { run: LoadRun; summary: LoadSummary }) {
 const EXPORTS: readonly ExportKind[] = ['html', 'csv', 'json'];
 
 function RunHead({ run }: { run: LoadRun }) {
+  const { step } = run;
   return (
     <div className="row">
       <h2>{run.name}</h2>
@@ -97,9 +111,13 @@ function RunHead({ run }: { run: LoadRun }) {
       <span className="row push">
         {isOver(run.state) ? (
           <>
-            <Button leftSection={<IconRepeat size={14} />} onClick={() => rerun(run)}>
-              {t('load.rerun')}
-            </Button>
+            {step === undefined ? (
+              <Button leftSection={<IconRepeat size={14} />} onClick={() => rerun(run)}>
+                {t('load.rerun')}
+              </Button>
+            ) : (
+              <Button onClick={() => showSweep(step.id)}>{t('sweep.show')}</Button>
+            )}
             <Menu position="bottom-end">
               <Menu.Target>
                 <Button>{t('action.export')}</Button>
@@ -114,7 +132,7 @@ function RunHead({ run }: { run: LoadRun }) {
             </Menu>
           </>
         ) : (
-          <RunControls head={run} />
+          step === undefined && <RunControls head={run} />
         )}
       </span>
     </div>

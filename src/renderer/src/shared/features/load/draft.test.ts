@@ -32,7 +32,10 @@ describe('a draft', () => {
   test.each(TARGETS.flatMap((target) => SHAPES.map((shape) => [target, shape] as const)))(
     'for %s and %s round-trips through its plan',
     (target, shape) => {
-      const { plan } = readDraft({ ...FIRST_DRAFT, target, shape, work: '20ms,exponential' }, 'seed');
+      const { plan } = readDraft(
+        { ...FIRST_DRAFT, function: 'count', target, shape, work: '20ms,exponential' },
+        'seed',
+      );
       expect(plan).not.toBeNull();
       if (plan !== null) expect(readDraft(draftOf(plan), 'seed').plan).toEqual(plan);
     },

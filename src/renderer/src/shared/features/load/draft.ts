@@ -23,7 +23,7 @@ import { parseDuration, parseNumber, parseRate, throwUsageError } from '#core/sh
 import { formatDuration } from '#core/shared/format.ts';
 
 /** `sync` and `durable` submit tasks, and `record-*` write or read records, all on Orrery's own cluster. */
-export const TARGETS = ['sync', 'durable', 'record-put', 'record-get', 'http'] as const;
+export const TARGETS = ['sync', 'durable', 'record-put', 'record-get', 'function', 'http'] as const;
 export type TargetName = (typeof TARGETS)[number];
 export const SHAPES = ['poisson', 'constant', 'step', 'ramp', 'spike', 'sine'] as const;
 export type ShapeName = LoadShape['kind'];
@@ -31,6 +31,12 @@ export type ShapeName = LoadShape['kind'];
 export type Draft = {
   target: TargetName;
   work: string;
+  function: string;
+  /** The path of a file of inputs; empty for none. */
+  inputs: string;
+  /** The name of the swept parameter; empty for a single run. */
+  sweep: string;
+  sweepValues: string;
   url: string;
   method: string;
   /** One `Name: value` per line. */
@@ -72,6 +78,10 @@ const PRESET_WORK = '50ms,exponential';
 export const FIRST_DRAFT: Draft = {
   target: 'sync',
   work: PRESET_WORK,
+  function: '',
+  inputs: '',
+  sweep: '',
+  sweepValues: '',
   url: 'http://127.0.0.1:8080/',
   method: 'GET',
   headers: '',
@@ -147,6 +157,14 @@ export function presetDraft(preset: Preset, inProject?: Pick<Draft, 'target' | '
   return inProject ? { ...draft, ...PROJECT_RATES[preset], target: inProject.target, url: inProject.url } : draft;
 }
 
+/** Whether the draft has the load of a preset, whatever its target. */
+export const isPreset = (draft: Draft): boolean =>
+  BEGINNER_PRESETS.flatMap((preset) => [presetDraft(preset), presetDraft(preset, draft)]).some((preset) =>
+    (['loop', 'rate', 'shape', 'requests', 'duration', 'warmup', 'thresholds'] as const).every(
+      (field) => preset[field] === draft[field],
+    ),
+  );
+
 /**
  * A field's validation error. `form`: the text cannot be parsed. `ambiguous`: a number such as `1,000`, with its value
  * as a whole number and as a decimal. The others name a limit that the value breaks.
@@ -199,6 +217,8 @@ export function readDraft(draft: Draft, seed: string): { plan: LoadPlan | null; 
     timeoutMs,
     ...(warmupMs === null ? {} : { warmupMs }),
     requestsMax: requests,
+    ...(draft.inputs.trim() !== '' &&
+      (target.kind === 'http' || target.kind === 'function') && { inputs: draft.inputs.trim() }),
     seed,
     thresholds,
   });
@@ -266,6 +286,7 @@ function targetOf(draft: Draft, headers: HttpHeaders, work: ReturnType<typeof pa
     ...(draft.insecure ? { insecure: true } : {}),
   };
   if (draft.target === 'http') return parseTarget(draft.url, http, null);
+  if (draft.target === 'function') return parseTarget(`function:${draft.function}`, http, null);
   if (draft.target === 'record-put') return parseTarget('record', http, null);
   return parseTarget(draft.target, http, work);
 }
@@ -292,6 +313,8 @@ export function draftOf(plan: LoadPlan): Draft {
           insecure: target.insecure === true,
         }
       : {}),
+    ...(target.kind === 'function' && { function: target.name, body: target.payload }),
+    inputs: plan.inputs ?? '',
     loop: loop.kind,
     ...(loop.kind === 'open'
       ? { rate: String(loop.rate), shape: kind, shapeArguments: { ...FIRST_DRAFT.shapeArguments, [kind]: argument } }

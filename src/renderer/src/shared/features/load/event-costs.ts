@@ -1,14 +1,14 @@
 /** Measures how each cluster event during a load run affected latency and errors. */
-import { populationOf } from '#core/shared/load/latency-counts.ts';
+import { quantileMs } from '#core/shared/load/latency-counts.ts';
 import type { LoadMark, LoadRun } from '#core/shared/load/load-run.ts';
 import type { LoadSecond } from '#core/shared/load/load-second.ts';
 import { countWhile, secondAt } from '#core/shared/load/load-series.ts';
-import { basisOf, percentilesOf } from '#core/shared/load/load-summary.ts';
+import { headline } from '#core/shared/load/load-summary.ts';
 import { incidentsOf } from '#core/shared/state/incidents.ts';
 
 /**
  * The impact of one cluster event on a load run. `beforeMs` and `afterMs` are the p95 latencies of the requests
- * scheduled in the windows before and after the event. `failed` counts the failed requests in the window after it.
+ * scheduled in the windows before and after the event, and Infinity if that falls among the failed ones. `failed` counts the failed requests in the window after it.
  */
 export type EventImpact = {
   mark: LoadMark;
@@ -24,12 +24,7 @@ type Run = Pick<LoadRun, 'plan' | 'seconds' | 'marks'>;
 const WINDOW_S = 10;
 
 function impactsOf({ plan, seconds, marks }: Run): EventImpact[] {
-  const basis = basisOf(plan);
-  // The p95 covers successful requests only, since failures are counted separately. It is null if none succeeded.
-  const p95 = (rows: readonly LoadSecond[]): number | null => {
-    const histograms = rows.map((row) => row[basis]);
-    return percentilesOf(populationOf(histograms)).p95Ms;
-  };
+  const p95 = (rows: readonly LoadSecond[]): number | null => quantileMs(headline(rows, plan), 0.95);
   return marks.map((mark) => {
     const second = secondAt(seconds, mark.atMs);
     const indexAt = (end: number) => countWhile(seconds, (row) => row.second < end);

@@ -5,7 +5,7 @@ import { reportHtml } from '#core/shared/load/report-html.ts';
 import { REPORT_TEXTS, type ReportTranslate } from '#core/shared/load/report-texts.ts';
 import { t } from '../../messages/i18n.ts';
 import { describeEvent } from '../../parts/describe-event.ts';
-import { saveFile } from '../../save-file.ts';
+import { fileNameOf, saveFile } from '../../save-file.ts';
 
 export type ExportKind = 'html' | 'csv' | 'json';
 
@@ -14,8 +14,7 @@ export const translateReport: ReportTranslate = (key, values) => t(REPORT_TEXTS[
 const TYPES: Record<ExportKind, string> = { html: 'text/html', csv: 'text/csv', json: 'application/json' };
 
 export function exportRun(run: LoadRun, kind: ExportKind): void {
-  const name = `${run.name.replaceAll(/[^\p{L}\p{N}.-]+/gu, '-').slice(0, 60)}.${kind}`;
-  saveFile(name, new Blob([textOf(run, kind)], { type: TYPES[kind] }));
+  saveFile(fileNameOf(run.name, kind), new Blob([textOf(run, kind)], { type: TYPES[kind] }));
 }
 
 function textOf(run: LoadRun, kind: ExportKind): string {

@@ -14,6 +14,7 @@ import type { LoadSecond } from '#core/shared/load/load-second.ts';
 import { summarise, type LoadSummary } from '#core/shared/load/load-summary.ts';
 import { RunningSummary } from '#core/shared/load/running-summary.ts';
 import { withCounts } from '#core/shared/load/second-recorder.ts';
+import type { SweepState } from '#core/shared/sweep/sweep.ts';
 import { callPanel, withErrorNotice } from '../../actions.ts';
 import { getClient } from '../../bridge.ts';
 import { fireAndForget } from '../../event-handlers.ts';
@@ -22,12 +23,15 @@ import { keepFresh } from '../../stores/keep-fresh.ts';
 import { openStopDialog } from '../../stores/navigation-store.ts';
 import { deleteWithUndo } from '../../undo.ts';
 import { FIRST_DRAFT, readDraft, type Draft } from './draft.ts';
+import { readSweep } from './sweep-draft.ts';
 
 type LoadState = {
   draft: Draft;
   /** The active or most recent run, with its per-second rows in time order. */
   live: LoadRun | null;
   progress: LoadProgress | null;
+  /** The active or most recent sweep. */
+  sweep: SweepState | null;
   /** Saved runs, newest first; null until loaded. */
   kept: readonly LoadRunHead[] | null;
   /** Complete data of the saved runs that are being displayed or compared, by run ID. */
@@ -46,6 +50,7 @@ export const loadStore = createStore<LoadState>(() => ({
   draft: FIRST_DRAFT,
   live: null,
   progress: null,
+  sweep: null,
   kept: null,
   opened: new Map(),
   shown: null,
@@ -192,6 +197,22 @@ function followLoad(): void {
     isFirst = false;
   };
   addFeed((client, signal) => keepReading(client, 'load.follow', onOpen, onPush, signal));
+  addFeed((client, signal) => keepReading(client, 'sweep.follow', () => undefined, applySweep, signal));
+}
+
+/** A sweep that has ended shows its result. After a reload it does so too, unless a later test has run. */
+function applySweep(sweep: SweepState | null): void {
+  const before = loadStore.getState().sweep;
+  loadStore.setState({ sweep, ...(sweep?.id !== before?.id && sweep?.phase !== 'over' && { comparing: false }) });
+  if (sweep?.phase !== 'over' || (before?.id === sweep.id && before.phase === 'over')) return;
+  const showIfLatest = (): void =>
+    loadStore.getState().kept?.[0]?.step?.id === sweep.id ? showSweep(sweep.id) : undefined;
+  fireAndForget(refreshRuns().then(showIfLatest));
+}
+
+export function showSweep(id: string): void {
+  const runs = (loadStore.getState().kept ?? []).flatMap(({ run, step }) => (step?.id === id ? run : []));
+  loadStore.setState({ ticked: new Set(runs), comparing: true });
 }
 
 /** Starts a load run. Resolves to its ID, or null if it could not be started. */
@@ -209,7 +230,10 @@ export async function startLoad(
 /** Starts a run of a valid draft, with a new seed. */
 export async function startDraft(draft: Draft, allowRemote: string | null): Promise<void> {
   const { plan } = readDraft(draft, crypto.randomUUID().slice(0, 8));
-  if (plan !== null) await startLoad(plan, draft.name, allowRemote);
+  const { sweep, problem } = readSweep(draft, plan);
+  if (plan === null || problem !== null) return;
+  if (sweep === null) await startLoad(plan, draft.name, allowRemote);
+  else await callPanel('sweep.start', { plan, sweep, name: draft.name === '' ? null : draft.name, allowRemote });
 }
 
 export const pauseLoad = (paused: boolean): Promise<unknown> => callPanel('load.pause', { paused });

@@ -155,6 +155,10 @@ export function WorkerTable({ summary }: { summary: LoadSummary }) {
   );
 }
 
+/** A quantile is infinite if it falls among the failed requests. */
+export const quantileText = (ms: number | null): string =>
+  ms === Infinity ? translateReport('among-failed') : formatMs(ms);
+
 /** Table of the incidents during a run, with each one's effect on latency and errors. Numbered as in the chart. */
 export function IncidentImpactTable({
   rows,
@@ -181,8 +185,8 @@ export function IncidentImpactTable({
               </>
             ),
           },
-          { title: t('load.before'), num: true, cell: ({ beforeMs }) => formatMs(beforeMs) },
-          { title: t('load.after'), num: true, cell: ({ afterMs }) => formatMs(afterMs) },
+          { title: t('load.before'), num: true, cell: ({ beforeMs }) => quantileText(beforeMs) },
+          { title: t('load.after'), num: true, cell: ({ afterMs }) => quantileText(afterMs) },
           { title: t('load.failed-after'), num: true, cell: ({ failed }) => formatCount(failed) },
         ]}
       />

@@ -4,7 +4,8 @@ import { prepareCanvas, strokeLine, type Colours } from '../../ui/canvas.ts';
 import { formatClock } from '../../ui/format-clock.ts';
 import { TONE_COLOURS, type EventText } from '../../parts/describe-event.ts';
 import type { FaultSpan } from '../../parts/fault-spans.ts';
-import { niceMax, ticks, xOf, type TimeScale } from '../../ui/time-scale.ts';
+import { niceMax } from '#core/shared/chart/scales.ts';
+import { ticks, xOf, type TimeScale } from '../../ui/time-scale.ts';
 
 export const STRIP_MS = 300_000;
 const MARKS_HEIGHT = 18;

@@ -2,7 +2,7 @@
  * Parses JSON numbers without loss, such as 1.10 or a 19-digit id (a double keeps only 16 digits). Such numbers become
  * raw JSON objects, which JSON.stringify writes back verbatim.
  */
-import { OrreryError } from '../../shared/protocol/errors.ts';
+import { OrreryError } from '../protocol/errors.ts';
 
 type ReviverWithSource = (name: string, value: unknown, context: { source?: string }) => unknown;
 

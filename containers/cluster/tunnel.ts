@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { request, type IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
-import { TUNNEL_SIDES } from '../../shared/protocol/functions.ts';
+import { TUNNEL_SIDES } from '../shared/protocol/functions.ts';
 
 /** Resolves once the other side has connected too. */
 export async function openTunnel(

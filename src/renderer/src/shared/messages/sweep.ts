@@ -1,0 +1,66 @@
+import type { Messages } from './i18n.ts';
+
+export const sweep = {
+  'chart.save': ['Save the chart “{title}”', 'Enregistrer le graphique « {title} »', 'Guardar el gráfico «{title}»'],
+  'chart.save-as': ['Save as {format}', 'Enregistrer en {format}', 'Guardar como {format}'],
+  'chart.time': ['Local time, from {day}', 'Heure locale, à partir du {day}', 'Hora local, desde el {day}'],
+  'chart.heat': ['Latency distribution', 'Distribution des latences', 'Distribución de la latencia'],
+  'bar.running.sweep': ['Sweep running', 'Balayage en cours', 'Barrido en curso'],
+  'sweep.repeat': ['Repeat with', 'Répéter avec', 'Repetir con'],
+  'sweep.once': ['nothing: one run', 'rien : un seul essai', 'nada: una sola prueba'],
+  'sweep.values': ['Values', 'Valeurs', 'Valores'],
+  'sweep.choice.workers': ['workers', 'workers', 'workers'],
+  'sweep.choice.policy': ['policy', 'politique', 'política'],
+  'sweep.choice.rate': ['rate', 'débit', 'tasa'],
+  'sweep.wrong.values': [
+    'Enter 2 to 30 values, such as {example}',
+    'Saisissez 2 à 30 valeurs, comme {example}',
+    'Escriba de 2 a 30 valores, como {example}',
+  ],
+  'sweep.wrong.load': [
+    'This needs a steady load, and for the rate an open loop',
+    'Il faut une charge stable, et une boucle ouverte pour le débit',
+    'Hace falta una carga estable, y un bucle abierto para la tasa',
+  ],
+  'sweep.brief': ['{count} × {what}', '{count} × {what}', '{count} × {what}'],
+  'sweep.preparing': [
+    'Step {number} of {count}: preparing {step}',
+    'Palier {number} sur {count} : préparation de {step}',
+    'Paso {number} de {count}: preparando {step}',
+  ],
+  'sweep.measuring': [
+    'Step {number} of {count}: {step}',
+    'Palier {number} sur {count} : {step}',
+    'Paso {number} de {count}: {step}',
+  ],
+  'sweep.restoring': ['Restoring {name}', 'Rétablissement de {name}', 'Restaurando {name}'],
+  'sweep.failed': ['The sweep has failed.', 'Le balayage a échoué.', 'El barrido ha fallado.'],
+  'sweep.incomplete': [
+    'This shows {done} of {count} steps.',
+    'Ceci montre {done} paliers sur {count}.',
+    'Se muestran {done} de {count} pasos.',
+  ],
+  'sweep.title': ['How {name} scales', 'Montée en charge : {name}', 'Cómo escala {name}'],
+  'sweep.steps': ['Steps', 'Paliers', 'Pasos'],
+  'sweep.show': ['Show the sweep', 'Montrer le balayage', 'Mostrar el barrido'],
+  'load.target.function': ['Function', 'Fonction', 'Función'],
+  'load.payload': ['Payload (JSON)', 'Charge utile (JSON)', 'Carga útil (JSON)'],
+  'load.inputs': ['Inputs file', 'Fichier d’entrées', 'Archivo de entradas'],
+  'load.inputs-hint': [
+    "'{n}' and '{random}' vary a request. The full path of a file adds '{input}' and its columns.",
+    "'{n}' et '{random}' font varier une requête. Le chemin complet d’un fichier ajoute '{input}' et ses colonnes.",
+    "'{n}' y '{random}' varían una petición. La ruta completa de un archivo añade '{input}' y sus columnas.",
+  ],
+  'load.set-rate': ['Rate', 'Débit', 'Tasa'],
+  'load.fix-settings': [
+    'Correct the field under More settings.',
+    'Corrigez le champ sous Plus de réglages.',
+    'Corrija el campo en Más ajustes.',
+  ],
+  'load.unlike': [
+    'These runs differ in their load or duration, which may explain any difference.',
+    'Ces essais diffèrent par leur charge ou leur durée, ce qui peut expliquer tout écart.',
+    'Estas pruebas difieren en su carga o duración, lo que puede explicar cualquier diferencia.',
+  ],
+  'event.load-rate-changed': ['Rate changed to {rate}/s', 'Débit passé à {rate}/s', 'Tasa cambiada a {rate}/s'],
+} satisfies Messages;
