@@ -10,7 +10,7 @@ export const loadMethods = {
   'load.start': call<{ run: string }>()(inputs.loadStart),
   'load.pause': call<null>()(z.strictObject({ paused: z.boolean() })),
   /** Sets the rate for the rest of an open loop's run. */
-  'load.set-rate': call<null>()(z.strictObject({ rate: z.number().min(0).max(PLAN_LIMITS.rateMax) })),
+  'load.set-rate': call<null>()(z.strictObject({ rate: z.number().gt(0).max(PLAN_LIMITS.rateMax) })),
   /** Stops sending load. The run ends when the requests in flight complete, or after two seconds. Also stops a sweep. */
   'load.stop': call<null>()(nothing),
   /** Streams the current or most recent load test: its full state first, then updates. */

@@ -65,3 +65,11 @@ test('about one in a hundred other traces is kept', () => {
   expect(chosen).toBeGreaterThan(140);
   expect(chosen).toBeLessThan(260);
 });
+
+test('under light traffic, a slow request is kept and a typical one is not', () => {
+  const sampler = new TraceSampler(() => 1);
+  // One request a second, for a minute.
+  for (let n = 0; n < 240; n++)
+    sampler.take(n % 4 === 0 ? [{ series: 'task-sync', buckets: [[bucketOf(1_000 * (40 + (n % 40))), 1]] }] : []);
+  expect([choose(sampler, 475), choose(sampler, 60)]).toEqual(['slow', null]);
+});

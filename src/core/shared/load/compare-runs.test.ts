@@ -134,3 +134,16 @@ test.each([
 ])('the two tails of Student beyond %d hold 5 %% at %d degrees of freedom', (t, freedom) =>
   expect(studentTails(t, freedom)).toBeCloseTo(0.05, 3),
 );
+
+test('runs of different loads are marked as unlike, and get no period', () => {
+  const runAt = (rate: number, durationMs: number) => {
+    const loop = { kind: 'open', rate, shape: { kind: 'constant' } } as const;
+    const { plan, seconds } = runVirtually({ loop, durationMs }, (atMs) => ({
+      doneMs: atMs + (atMs > 60_000 ? 500 : 5),
+    }));
+    return [{ plan, seconds, state: 'finished' as const, summary: summarise(plan, seconds) }];
+  };
+  const options = { quantile: 0.95, random: createRandom('unlike').next };
+  expect(compareRuns(runAt(10, 60_000), runAt(20, 90_000), options)).toMatchObject({ isUnlike: true, period: null });
+  expect(compareRuns(runAt(10, 60_000), runAt(10, 60_000), options).isUnlike).toBe(false);
+});

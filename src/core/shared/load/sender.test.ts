@@ -43,3 +43,33 @@ test('paused time is excluded from rates, even if the run is stopped later', () 
   expect(measuredMs).toBeGreaterThan(3_900);
   expect(measuredMs).toBeLessThan(4_100);
 });
+
+test('a new rate holds from its moment on, and the run can no longer pass', () => {
+  const loop = { kind: 'open', rate: 100, shape: { kind: 'constant' } } as const;
+  const plan = completePlan({
+    seed: 'x',
+    warmupMs: 0,
+    durationMs: 4_000,
+    loop,
+    thresholds: [{ metric: 'errors', limitShare: 0 }],
+  });
+  let now = 0;
+  const sent: number[] = [];
+  const sender = createSender({
+    plan,
+    random: createRandom('x').next,
+    nowMs: () => now,
+    send: (slot) => sent.push(slot),
+  });
+  for (; !sender.exhausted(); now += 1) {
+    if (now === 2_000) sender.setRate(20);
+    sender.tick();
+    for (const slot of sent.splice(0)) sender.ended(slot, null, null);
+  }
+  const seconds = sender.recorder.take(4).map((row) => ({ ...row, atMs: 0, ready: null }));
+  expect(seconds.map((row) => row.offered)).toEqual([100, 100, 20, 20]);
+  expect(summarise(plan, seconds).verdict).toBe('pass');
+  expect(summarise(plan, seconds, { endedEarly: null, paused: false, isRateChanged: true }).inconclusive).toEqual([
+    'rate-changed',
+  ]);
+});

@@ -66,6 +66,9 @@ async function untilReady(client: Client, select: Select, count: number, signal?
       ({ events, snapshot }) => {
         if (snapshot.phase !== 'running') throw new OrreryError('no-cluster');
         throwIfFailed(events, (name) => select(snapshot).some(({ node }) => node === name));
+        const exited = select(snapshot).find((node) => node.service && isDown(node) && node.tombstone?.by === null);
+        if (exited !== undefined)
+          throw new ReportedError('not-ready', `${exited.node} has exited; see its log`, { node: exited.node });
         up = select(snapshot).filter((node) => !isDown(node) || node.state === 'wanted');
         return up.length === count && up.every(isReady);
       },

@@ -35,7 +35,7 @@ export function RateSlider({ run, load, runMs }: { run: LoadRun; load: OpenLoad;
         flex={1}
         thumbLabel={t('load.set-rate')}
         label={null}
-        min={0}
+        min={max / 100}
         max={max}
         step={max / 100}
         value={rate}

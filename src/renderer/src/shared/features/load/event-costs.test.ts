@@ -23,6 +23,18 @@ test('compares the latency before and after each event', () => {
   expect(harmful?.afterMs).toBeGreaterThan(200);
 });
 
+test('the p95 does not improve while a third of the requests time out, or are still waiting', () => {
+  const loop = { kind: 'open', rate: 15, shape: { kind: 'constant' } } as const;
+  let turn = 0;
+  const { plan, seconds } = runVirtually({ loop, durationMs: 20_000 }, (atMs) => ({
+    doneMs: atMs < 10_000 ? atMs + 200 : turn++ % 3 === 0 ? Infinity : atMs + 100,
+  }));
+  const marks = [exit(1, 'server', 10_000)];
+  expect(incidentImpacts({ plan, seconds, marks }, 1).rows).toMatchObject([{ afterMs: Infinity, failed: 50 }]);
+  const live = seconds.map((row) => ({ ...row, failed: 0 }));
+  expect(incidentImpacts({ plan, seconds: live, marks }, 1).rows).toMatchObject([{ afterMs: null }]);
+});
+
 test('has one row per incident, up to a limit', () => {
   const { plan, seconds } = runVirtually({ durationMs: 20_000 }, (atMs) => ({ doneMs: atMs + 5 }));
   const repairs = Array.from({ length: 150 }, (_, shard) => {

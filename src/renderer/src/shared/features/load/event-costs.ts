@@ -1,7 +1,7 @@
 /** Measures how each cluster event during a load run affected latency and errors. */
 import { quantileMs } from '#core/shared/load/latency-counts.ts';
 import type { LoadMark, LoadRun } from '#core/shared/load/load-run.ts';
-import type { LoadSecond } from '#core/shared/load/load-second.ts';
+import { total, type LoadSecond } from '#core/shared/load/load-second.ts';
 import { countWhile, secondAt } from '#core/shared/load/load-series.ts';
 import { headline } from '#core/shared/load/load-summary.ts';
 import { incidentsOf } from '#core/shared/state/incidents.ts';
@@ -24,7 +24,13 @@ type Run = Pick<LoadRun, 'plan' | 'seconds' | 'marks'>;
 const WINDOW_S = 10;
 
 function impactsOf({ plan, seconds, marks }: Run): EventImpact[] {
-  const p95 = (rows: readonly LoadSecond[]): number | null => quantileMs(headline(rows, plan), 0.95);
+  const p95 = (rows: readonly LoadSecond[]): number | null => {
+    const completed = headline(rows, plan);
+    const ms = quantileMs(completed, 0.95);
+    // The requests that are still in flight are the slow ones, so the p95 of the others would flatter.
+    const worstCase = { ...completed, failed: total(rows, 'offered') - completed.succeeded };
+    return ms === Infinity || quantileMs(worstCase, 0.95) !== Infinity ? ms : null;
+  };
   return marks.map((mark) => {
     const second = secondAt(seconds, mark.atMs);
     const indexAt = (end: number) => countWhile(seconds, (row) => row.second < end);
