@@ -57,7 +57,12 @@ export function yScaleOf(values: readonly number[], kind: 'linear' | 'fitted' | 
   if (kind === 'log') {
     const { low, high } = logBoundsOf(values);
     const place = between(Math.log(low), Math.log(high));
-    return { ticks: decades(low, high).map(numbered), place: (value) => place(Math.log(Math.max(value, low))) };
+    const factors = high / low <= 100 ? [1, 2, 5] : [1];
+    const ticks = decades(low, high).flatMap((decade) => factors.map((factor) => factor * decade));
+    return {
+      ticks: ticks.filter((tick) => tick <= 1.001 * high).map(numbered),
+      place: (value) => place(Math.log(Math.max(value, low))),
+    };
   }
   const ends = kind === 'fitted' && values.length > 0 ? values : [0, ...values];
   const [least, most] = [Math.min(...ends), Math.max(...ends)];

@@ -85,7 +85,11 @@ export function TimeChart({ caption, label, height, savedAs, cursor = null, onPo
 }
 
 function figureOf({ seconds, lines, limits = [], marks, axis }: PlotProps, savedAs: Props['savedAs']): LineFigure {
-  const series = lines.map(({ colour, ...line }) => ({ ...line, isFailure: colour === 'error' }));
+  const series = lines.map(({ colour, ...line }) => ({
+    ...line,
+    isFailure: colour === 'error',
+    isReference: colour === 'dim' && line.dashed === true,
+  }));
   return {
     ...timeAxisOf(savedAs, seconds, marks),
     kind: 'lines',

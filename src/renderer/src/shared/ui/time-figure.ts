@@ -13,7 +13,7 @@ export function timeAxisOf(
   marks: readonly PlotMark[],
 ): Pick<LineFigure, 'title' | 'subtitle' | 'x' | 'xScale' | 'xTitle'> & Required<Pick<LineFigure, 'marks'>> {
   const x = seconds.map((second) => second + (epochS ?? 0));
-  const day = new Date(1_000 * (x[0] ?? 0)).toLocaleDateString(document.documentElement.lang);
+  const day = new Date(1_000 * (x[0] ?? 0)).toLocaleDateString(document.documentElement.lang, { dateStyle: 'medium' });
   return {
     title,
     subtitle,
