@@ -69,7 +69,6 @@ describe('bad usage', () => {
     ['a number too large', ['up', '--datanodes', '101'], /^bad-usage: .*from 0 to 100/],
     ['an unknown engine', ['up', '--engine', 'steam'], /^bad-usage: .*steam.*docker/],
     ['a bad name', ['up', '--name', 'My Cluster'], /^bad-usage: .*a-z, 0-9/],
-    ['a role that cannot be spawned', ['spawn', 'master'], /^bad-usage: .*Allowed choices are worker, datanode/],
     ['no nodes at all', ['spawn', 'worker', '0'], /^bad-usage: .*from 1 to 500/],
     ['one argument too many', ['ps', 'worker-1'], /^bad-usage: Too many arguments/],
     ['an unknown course', ['up', '--course-ports', 'salad,soup'], /^bad-usage: .*calculator, salad, lines, sockets/],
@@ -217,6 +216,10 @@ describe('with a running panel', () => {
   test('spawn waits until its nodes are ready', async () => {
     const up = start(['up', '--json', '--workers', '1']);
     await up.printed();
+    expect(await run('spawn', 'master')).toMatchObject({
+      code: 2,
+      err: expect.stringContaining('worker and datanode'),
+    });
     expect(await run('spawn', 'worker', '2')).toEqual({ code: 0, out: 'worker-2 ready\nworker-3 ready\n', err: '' });
     expect(JSON.parse((await run('spawn', 'datanode', '--json')).out)).toEqual({
       nodes: [{ id: 'datanode-5', role: 'datanode', state: 'ready' }],

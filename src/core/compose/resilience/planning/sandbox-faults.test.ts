@@ -4,7 +4,7 @@ import { sandboxFaults } from './sandbox-faults.ts';
 test('a default run tries every fault, and cuts under traffic too', () => {
   expect(sandboxFaults()).toEqual({
     ofWrites: ['cut', 'twice', 'kill', 'pair', 'refused', 'hung', 'stop', 'restarted'],
-    underTraffic: ['slow', 'hung', 'refused', 'restarted', 'cut', 'stop', 'start'],
+    underTraffic: ['slow', 'hung', 'refused', 'restarted', 'cut', 'frozen', 'stop', 'start'],
   });
 });
 

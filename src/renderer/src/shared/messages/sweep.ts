@@ -47,9 +47,9 @@ export const sweep = {
   'load.payload': ['Payload (JSON)', 'Charge utile (JSON)', 'Carga útil (JSON)'],
   'load.inputs': ['Inputs file', 'Fichier d’entrées', 'Archivo de entradas'],
   'load.inputs-hint': [
-    "'{n}' and '{random}' vary a request. The full path of a file adds '{input}' and its columns.",
-    "'{n}' et '{random}' font varier une requête. Le chemin complet d’un fichier ajoute '{input}' et ses colonnes.",
-    "'{n}' y '{random}' varían una petición. La ruta completa de un archivo añade '{input}' y sus columnas.",
+    '{n} and {random} vary a request. The full path of a file adds {input} and its columns.',
+    '{n} et {random} font varier une requête. Le chemin complet d’un fichier ajoute {input} et ses colonnes.',
+    '{n} y {random} varían una petición. La ruta completa de un archivo añade {input} y sus columnas.',
   ],
   'load.set-rate': ['Rate', 'Débit', 'Tasa'],
   'load.fix-settings': [

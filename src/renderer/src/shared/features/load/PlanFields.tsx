@@ -28,7 +28,12 @@ export function PlanFields({ isProject, ...fields }: FieldProps & { isProject: b
       {!isProject && <TargetSelect draft={fields.draft} />}
       <TargetFields {...fields} />
       {(target === 'http' || target === 'function') && (
-        <DraftInput fields={fields} name="inputs" label={t('load.inputs')} description={t('load.inputs-hint', {})} />
+        <DraftInput
+          fields={fields}
+          name="inputs"
+          label={t('load.inputs')}
+          description={t('load.inputs-hint', { n: '{n}', random: '{random}', input: '{input}' })}
+        />
       )}
       <LoopFields {...fields} />
       <TimeFields {...fields} />
