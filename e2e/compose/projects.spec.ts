@@ -6,7 +6,7 @@ import { docker } from '../support/docker.ts';
 
 /** A minimal project: each service costs a container and a tap. */
 const COMPOSE = `
-x-service: &service { image: '\${ORRERY_IMAGE}', init: true }
+x-service: &service { image: '\${ORRERY_IMAGE}', init: true, env_file: .env }
 services:
   store:
     <<: *service
@@ -32,6 +32,7 @@ test('a Compose project is opened, broken, healed and closed with nothing left b
   const folder = path.join(own.home, name);
   mkdirSync(path.join(folder, 'web'), { recursive: true });
   writeFileSync(path.join(folder, 'compose.yaml'), COMPOSE);
+  writeFileSync(path.join(folder, '.env.example'), 'GREETING=hello\n');
   const ofProject = ['--filter', `label=com.docker.compose.project=${name}`];
   const panel = await own.serve({ args: ['--workers', '0', '--datanodes', '0'] });
   await panel.ready;
@@ -49,6 +50,7 @@ test('a Compose project is opened, broken, healed and closed with nothing left b
     await expect(dialog.getByRole('alert')).toContainText(`There is no Compose project at ${folder}-typo`);
     await dialog.getByLabel('Folder or Compose file').fill(folder);
     await dialog.getByRole('button', { name: 'Open', exact: true }).click();
+    await page.getByRole('button', { name: 'Copy .env.example and open' }).click();
     for (const service of ['web', 'store']) await expect(topology.node(service)).toHaveAccessibleName(/ready/);
   });
 

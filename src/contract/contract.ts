@@ -217,6 +217,8 @@ export const contract = {
   'projects.example-folder': call<string>()(z.strictObject({ name: z.string().max(100) })),
   /** Opens a Compose project, starting it if needed. A running built-in cluster is then stopped, and its data kept. */
   'projects.open': call<OpenedProject>()(inputs.openProjectInput),
+  /** Creates the `file` of an `env-file-missing` error from its example. */
+  'projects.copy-example': call<null>()(z.strictObject({ file: z.string().min(1).max(4_096) })),
   /** Closes the open project. `as-before` returns it to the state it was in before Orrery opened it. */
   'projects.close': call<ClosedProject>()(z.strictObject({ then: z.enum(['leave', 'down', 'as-before']) })),
   /** Starts the missing services of the open project. */

@@ -8,6 +8,11 @@ export const PANEL_ERRORS = {
     what: '{node} is an external program: Orrery did not start it and cannot stop it.',
     todo: 'Stop it where it was started.',
   },
+  'node-down': {
+    status: 503,
+    what: '{node} is down, so nothing was sent.',
+    todo: 'Respawn it, unless it comes back by itself.',
+  },
   'node-busy': { status: 409, what: '{reason}.', todo: 'Check its state, then try again.' },
   'task-queued': {
     status: 504,
@@ -152,8 +157,18 @@ export const PANEL_ERRORS = {
   },
   'compose-outdated': {
     status: 500,
-    what: 'docker-compose {version} does not accept the project: {reason}.',
-    todo: 'Fix the project. If it is valid, it needs a newer Compose: install the Docker Compose plugin.',
+    what: 'Compose {version} does not accept the project: {reason}.',
+    todo: 'The project may need a newer Compose. Update Docker, or install the latest Compose plugin.',
+  },
+  'env-file-missing': {
+    status: 409,
+    what: 'The project has no {file}, so Compose failed: {reason}.',
+    todo: 'Copy {example} to that name, and check its values.',
+  },
+  'registry-unreachable': {
+    status: 503,
+    what: 'The registry of an image cannot be reached: {reason}.',
+    todo: "Check the network and Docker's proxy settings, then open the project again.",
   },
   'compose-failed': {
     status: 500,
@@ -166,7 +181,7 @@ export const PANEL_ERRORS = {
   'unknown-city': {
     status: 404,
     what: 'No city is known as {name}.',
-    todo: 'Check its spelling, or give coordinates.',
+    todo: 'Check its spelling, or give coordinates. The demo data has only large cities.',
   },
   'weather-unavailable': {
     status: 503,
@@ -292,6 +307,11 @@ export const PANEL_ERRORS = {
     status: 403,
     what: '{host} is not this machine.',
     todo: 'Test only systems you own. To allow it, type the host in the window or use --allow-remote.',
+  },
+  'update-failed': {
+    status: 502,
+    what: 'The update could not be downloaded: {reason}.',
+    todo: 'Nothing was installed. Try again later.',
   },
   'panel-running': {
     status: 409,

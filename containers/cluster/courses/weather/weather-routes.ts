@@ -1,5 +1,4 @@
 /** HTTP routes of the weather service, `GET /weather` (the course's protocol E). */
-import { demoCities } from '../../algorithms/demo-cities.ts';
 import { placeSlug, pointSlug, splitName } from '../../algorithms/place-names.ts';
 import { checked } from '../../kit/http/http-request.ts';
 import type { HttpResponse, HttpRequest, Route } from '../../kit/http/http-types.ts';
@@ -77,9 +76,7 @@ async function lookUp(options: Options, request: HttpRequest): Promise<HttpRespo
     case 'value':
       return { status: 200, json: responseOf(outcome.entry, outcome.from, outcome.ageMs) };
     case 'unknown-city':
-      throw new OrreryError('unknown-city', {
-        name: outcome.name + (source === 'demo' ? ` among the ${demoCities().length} of the demonstration` : ''),
-      });
+      throw new OrreryError('unknown-city', { name: outcome.name });
     case 'unavailable':
       return unavailableResponse(options, request, source, outcome);
   }

@@ -18,6 +18,7 @@ import type { DemoTraffic } from '../../cluster/supervisor/demo-traffic.ts';
 import { holdDown, spawnNodes, type NodeRequestContext } from '../../cluster/supervisor/node-requests.ts';
 import type { TourRecords } from '../../cluster/supervisor/tour-records.ts';
 import { describePrograms, workersAmong } from '../../compose/project/container-programs.ts';
+import { copyExample } from '../../compose/project/example-env.ts';
 import { exampleFolder, exampleNames } from '../../compose/project/examples.ts';
 import type { Projects } from '../../compose/project/projects.ts';
 import type { RequestReport } from '#core/compose/requests/request-buffer.ts';
@@ -138,12 +139,12 @@ export function panelHandlers(services: PanelServices): Handlers {
     ...nodeHandlers(services),
     ...terminalHandlers((node) => services.system().container(node)),
     ...taskHandlers(
-      (which) => clusters.session.control(which),
+      (which) => clusters.session.liveControl(which),
       recordRequest,
       () => clusters.session.pools.current,
     ),
     ...services.functions.handlers,
-    ...recordHandlers(() => clusters.session.control('headnode'), recordRequest),
+    ...recordHandlers(() => clusters.session.liveControl('headnode'), recordRequest),
     ...weatherHandlers(weather.mirror, () => clusters.session.endpoints, recordRequest),
     'journal.follow': ({ afterSeq }, signal) => journal.follow(afterSeq, signal),
     'journal.page': ({ beforeSeq, limit }) => journal.page(beforeSeq, limit),
@@ -252,6 +253,7 @@ function projectHandlers({ projects, host }: PanelServices): HandlersOf<'project
     // user cancels with the Cancel button instead.
     'projects.open': (request, context) =>
       projects.open(request, context === undefined || context.actor === 'user' ? neverAborted : context.signal),
+    'projects.copy-example': async ({ file }) => copyExample(file),
     'projects.close': ({ then }) => projects.close(then),
     'projects.connections': () => Promise.resolve(projects.session?.taps.connections ?? []),
     'projects.check-health': () => projects.required().session.checkHealth(),

@@ -9,7 +9,7 @@ import { OrreryError } from '#protocol/errors.ts';
 import type { AutoscalerSnapshot } from '#protocol/autoscaler.ts';
 import type { MonitorSample } from '#protocol/stream.ts';
 import { isComplete } from '#core/cluster/reconcile/adoption.ts';
-import { isDown } from '#core/shared/state/cluster-snapshot.ts';
+import { isDown, isTombstoned } from '#core/shared/state/cluster-snapshot.ts';
 import {
   courseEndpoints,
   courseHttpPort,
@@ -129,6 +129,13 @@ export class ClusterSession {
   /** A monitor's base URL, with the secret for its control endpoints. */
   control(monitor: Monitor): ControlEndpoint {
     return { base: this.endpoints[monitor], secret: this.state.file.secret };
+  }
+
+  /** Like `control`, but throws `node-down` for a dead monitor, whose port may refuse or accept a connection. */
+  liveControl(monitor: Monitor): ControlEndpoint {
+    const isDead = this.#options.journal.snapshot().nodes.some((node) => node.node === monitor && isTombstoned(node));
+    if (isDead) throw new OrreryError('node-down', { node: monitor });
+    return this.control(monitor);
   }
 
   /** A journal event that announces the current endpoints. */

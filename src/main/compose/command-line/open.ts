@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { type Command, Option } from 'commander';
+import { toOrreryError } from '#protocol/errors.ts';
 import type { Client, OpenedProject, OpenProjectInput } from '#contract/contract.ts';
 import { reportLines, type ProjectChanges } from '#core/shared/services/project-changes.ts';
 import { homeFolder } from '../../shared/home.ts';
@@ -83,6 +84,24 @@ function listProjects(ports: CommandPorts, isJson: boolean): Promise<ExitCode | 
   return withPanelOr(ports.home, print, () => hostPanel(withSeparateHome(ports), ({ client }) => print(client)));
 }
 
+/** At a terminal, offers to create a missing environment file from its example, and then opens the project again. */
+async function offeringExample<T>(
+  ports: Pick<CommandPorts, 'confirm'>,
+  client: Pick<Client, 'call'>,
+  open: () => Promise<T>,
+): Promise<T> {
+  try {
+    return await open();
+  } catch (error) {
+    const { code, details } = toOrreryError(error);
+    const file = String(details['file']);
+    const question = `The project has no ${file}. Copy ${details['example']} to it?`;
+    if (code !== 'env-file-missing' || !(await ports.confirm?.(question))) throw error;
+    await client.call('projects.copy-example', { file });
+    return offeringExample(ports, client, open);
+  }
+}
+
 /**
  * Opens a project in the running panel. If no panel is running, hosts one until Ctrl-C, and then restores the project
  * to its previous state.
@@ -94,8 +113,10 @@ async function openProject(
 ): Promise<ExitCode | void> {
   const open = async (client: Client, input: OpenProjectInput, signal?: AbortSignal) => {
     const before = await client.call('cluster.picture', undefined);
-    const opened = await printProgress(ports, client, signal, () =>
-      client.call('projects.open', input, signal === undefined ? {} : { signal }),
+    const opened = await offeringExample(ports, client, () =>
+      printProgress(ports, client, signal, () =>
+        client.call('projects.open', input, signal === undefined ? {} : { signal }),
+      ),
     );
     if (before.project === null && (before.phase === 'running' || before.phase === 'starting'))
       ports.stderr(`${describeStopped(before)}\n`);
@@ -129,10 +150,12 @@ export const withProject = (
 ): Promise<ExitCode> =>
   hostPanel(withSeparateHome(ports), async (hosted) => {
     const { client, signal } = hosted;
-    await printProgress(ports, client, signal, async () => {
-      await announceProject(ports, client, project);
-      await client.call('projects.open', project, { signal });
-    });
+    await offeringExample(ports, client, () =>
+      printProgress(ports, client, signal, async () => {
+        await announceProject(ports, client, project);
+        await client.call('projects.open', project, { signal });
+      }),
+    );
     return use(hosted);
   });
 

@@ -75,6 +75,7 @@ test('the override file applies even if the default file is named explicitly', (
 });
 
 const refusal = "The Compose file is invalid because:\n'name' does not match any of the regexes";
+const denied = 'pull access denied for shop';
 const taken = 'driver failed: failed to bind host port for 0.0.0.0:80:172.18.0.2:8080/tcp: address already in use';
 
 posixTest.each([
@@ -86,6 +87,13 @@ posixTest.each([
     'The VERSION variable is not set.\ninvalid reference format',
     'compose-failed',
     { reason: 'invalid reference format; not set: VERSION' },
+  ],
+  ['2.40.3', 'services.db conflicts with imported resource', 'compose-outdated', {}],
+  [
+    '2.40.3',
+    `The TUNING variable is not set.\nError response from daemon: ${denied}`,
+    'compose-failed',
+    { reason: denied },
   ],
   ['2.40.3', `Error response from daemon: ${taken}`, 'port-taken', { port: 80 }],
 ])('Compose %s failing with “%s” is reported as %s', async (version, output, code, details) => {

@@ -4,10 +4,9 @@ import path from 'node:path';
 import { OrreryError } from '#protocol/errors.ts';
 import type { DiscoveredProject } from '#contract/contract.ts';
 import { readConfig, type ComposeConfig } from '#core/compose/project/images.ts';
-import { errorLine, isRejectedFile, unsetVariables, yamlSyntaxError } from '#core/shared/services/tool-output.ts';
-import { takenPort } from '../../shared/engine/docker/docker-errors.ts';
 import { runProgram } from '../../shared/run-program.ts';
 import { toolFolders, withFolders } from '../../shared/tool-folders.ts';
+import { composeError } from './compose-error.ts';
 
 /** The default file names, in Compose's order of preference. */
 export const COMPOSE_FILES = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml'];
@@ -15,8 +14,6 @@ export const COMPOSE_FILES = ['compose.yaml', 'compose.yml', 'docker-compose.yml
 const COMPOSE_FILE = /^(?!.*override).*compose.*\.ya?ml$/i;
 /** Maximum number of candidate files and folders that a `project-unclear` error lists. */
 const LISTED_CANDIDATES_MAX = 12;
-/** Number of Compose's last output lines that are included in an error. */
-const SHOWN_LINES = 40;
 /** Timeout for the version check; Compose starts slowly on a busy machine. */
 const VERSION_TIMEOUT_MS = 60_000;
 
@@ -32,18 +29,12 @@ export type ProjectLocation = {
 /** A location without a Compose file, for commands that select a project by its name alone. */
 export const NO_LOCATION: ProjectLocation = { folder: path.parse(process.cwd()).root, files: [] };
 
-/**
- * The reason to report when `up` starts no service. Compose 1 succeeds silently in that case, and Compose 2 reports "no
- * service selected".
- */
-export const NOTHING_STARTED = 'no service was started; those with a profile need COMPOSE_PROFILES';
-
 export type ComposeTool = {
   /** Such as `2.40.3`. */
   version: string;
   /**
    * Runs a Compose command such as `up -d` on the project, and passes each output line to `onLine`.
-   * Throws `compose-failed` (with Compose's error line), `port-taken` or `compose-cancelled`.
+   * Throws `compose-cancelled`, and the errors of `composeError`.
    */
   run(location: ProjectLocation, args: readonly string[], options?: ComposeRunOptions): Promise<void>;
   /** The resolved configuration; null if the files are invalid (`up` reports why) or Compose is too old. */
@@ -215,7 +206,8 @@ function createTool(command: readonly string[], version: string, env: NodeJS.Pro
       signal,
     });
     throwIfCancelled();
-    if (code !== 0) throw composeError(lines, version, files.length > 0 ? files : defaultFiles(folder));
+    if (code !== 0)
+      throw composeError(lines, { version, folder, files: files.length > 0 ? files : defaultFiles(folder) });
   }
   return {
     version,
@@ -230,31 +222,6 @@ function createTool(command: readonly string[], version: string, env: NodeJS.Pro
       }
     },
   };
-}
-
-function composeError(lines: readonly string[], version: string, files: readonly string[]): OrreryError {
-  const port = lines.map(takenPort).find((taken) => taken !== null);
-  if (port !== undefined) return new OrreryError('port-taken', { port });
-  const line = errorLine(lines) ?? 'it said nothing';
-  const yamlError = line.startsWith('yaml: ') ? yamlErrorIn(files) : null;
-  const reason = yamlError ?? (line === 'no service selected' ? NOTHING_STARTED : line);
-  // Compose 1 also rejects valid files that use newer options, so suggest an upgrade.
-  if (version.startsWith('1.') && isRejectedFile(lines))
-    return new OrreryError('compose-outdated', { version, reason });
-  const unset = unsetVariables(lines);
-  const hint = unset.length === 0 ? '' : `; not set: ${unset.join(', ')}`;
-  return new OrreryError('compose-failed', {
-    reason: `${reason}${hint}`,
-    output: lines.slice(-SHOWN_LINES).join('\n'),
-  });
-}
-
-function yamlErrorIn(files: readonly string[]): string | null {
-  for (const file of files) {
-    const syntaxError = existsSync(file) ? yamlSyntaxError(readFileSync(file, 'utf8')) : null;
-    if (syntaxError !== null) return `${path.basename(file)}, ${syntaxError}`;
-  }
-  return null;
 }
 
 /** Service names as arguments, protected from being parsed as options. */

@@ -4,7 +4,7 @@ import type { ClosedProject, DiscoveredProject } from '#contract/contract.ts';
 import type { ProjectInfo } from '#core/shared/services/project.ts';
 import { pause } from '../../shared/engine/concurrency.ts';
 import type { ComposeRunner, RunTarget } from './compose-runner.ts';
-import { NOTHING_STARTED } from './compose-tool.ts';
+import { NOTHING_STARTED } from './compose-error.ts';
 import { withContainerLogs } from './failure-logs.ts';
 
 /** How to close a project: leave it running, take it down, or restore the state that it had before it was opened. */

@@ -16,7 +16,8 @@ import { pause } from '../../shared/engine/concurrency.ts';
 import type { DetachedCluster } from '../../shared/system/open-system.ts';
 import { checkNotCopied, removeAbandonedCopies } from '../sandbox/copy/restore.ts';
 import { ComposeRunner, type ProjectEngine } from './compose-runner.ts';
-import { NOTHING_STARTED, locationFromLabels, type ProjectLocation } from './compose-tool.ts';
+import { NOTHING_STARTED } from './compose-error.ts';
+import { locationFromLabels, type ProjectLocation } from './compose-tool.ts';
 import {
   isSameFolder,
   needsName,
@@ -133,8 +134,7 @@ export class Projects {
    * Opens a project. If it is already running, only the services of `profiles` are started. Otherwise it is brought up,
    * and shown as soon as one container runs. If the start fails after that, the project stays open. If the project is
    * already open, it is updated from its files. Throws `project-not-found`, `project-unclear`, `profiles-needed`,
-   * `compose-absent`, `compose-slow`, `compose-outdated`, `compose-failed`, `compose-cancelled`, `port-taken`,
-   * `project-open`, `project-name-taken`, `project-ambiguous`.
+   * `project-open`, `project-name-taken`, `project-ambiguous`, and the errors of `findComposeTool` and `ComposeTool`.
    */
   async open(request: OpenProjectInput, signal: AbortSignal): Promise<OpenedProject> {
     // Validate the request first, so that a request for an unknown project does not close the orphaned project.

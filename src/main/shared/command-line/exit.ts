@@ -61,6 +61,7 @@ const TOOL_ERRORS: ReadonlySet<ErrorCode> = new Set([
   'engine-unavailable',
   'engine-failed',
   'compose-slow',
+  'registry-unreachable',
   'image-build-failed',
   'sandbox-failed',
   'store-client-failed',

@@ -1,5 +1,7 @@
 /** User actions, shared by buttons, shortcuts and the command palette. */
+import { Button } from '@mantine/core';
 import { notifications, type NotificationData } from '@mantine/notifications';
+import { createElement } from 'react';
 import { toOrreryError, type OrreryError } from '#protocol/errors.ts';
 import type { SpawnableRole } from '#protocol/roles.ts';
 import type {
@@ -14,6 +16,7 @@ import type { ClusterSnapshot } from '#core/shared/state/cluster-snapshot.ts';
 import { completePlan } from '#core/shared/load/load-plan.ts';
 import { reportLines, type ProjectChanges } from '#core/shared/services/project-changes.ts';
 import { getClient } from './bridge.ts';
+import { fireAndForget } from './event-handlers.ts';
 import { t } from './messages/i18n.ts';
 import { describeFailure, describeReported } from './messages/describe-error.ts';
 import { clearSelection, selectNodes } from './stores/selection-store.ts';
@@ -32,9 +35,9 @@ export function notify(notice: NotificationData): void {
 }
 
 /** Shows an error and its remedy as a notification. */
-function showError(error: OrreryError): void {
+function showError(error: OrreryError, autoClose: number | false = 10_000): void {
   const { what, todo } = describeFailure(error);
-  notify({ id: `${error.code}:${what}`, color: 'red', title: what, message: todo, autoClose: 10_000 });
+  notify({ id: `${error.code}:${what}`, color: 'red', title: what, message: todo, autoClose });
 }
 
 /** Runs `act`. On failure, shows the error and resolves to undefined. */
@@ -101,11 +104,32 @@ export async function openProject(request: OpenProjectInput, listener: OpenListe
     if (hasComposeOutput || snapshot.run !== before.snapshot.run) accept();
   });
   const isOpen = await startProject(request, (error) => {
-    if (isAccepted || listener.onRejected === undefined) throw error;
-    listener.onRejected(error);
+    if (error.code === 'env-file-missing') {
+      accept();
+      return offerExample(error, () => openProject(request));
+    }
+    // A start can take minutes, so its user may be elsewhere when it fails.
+    if (isAccepted || listener.onRejected === undefined) showError(error, false);
+    else listener.onRejected(error);
   }).finally(unsubscribe);
   if (isOpen) accept();
   return isOpen === true;
+}
+
+/** Offers to create a project's missing environment file from its example, and then to `open` the project again. */
+function offerExample({ details }: OrreryError, open: () => Promise<unknown>): void {
+  const [file, example] = [String(details['file']), String(details['example'])];
+  const copy = async (): Promise<void> => {
+    notifications.clean();
+    if ((await callPanel('projects.copy-example', { file })) === null) await open();
+  };
+  const onClick = (): void => fireAndForget(copy());
+  notify({
+    color: 'yellow',
+    title: t('projects.env-missing', { file }),
+    message: createElement(Button<'button'>, { mt: 'xs', onClick }, t('projects.env-copy', { example })),
+    autoClose: false,
+  });
 }
 
 function showChanges(changes: ProjectChanges): void {

@@ -22,8 +22,16 @@ test.each(['fr', 'es'] as const)('every error has a text in %s, with the same de
     ]) {
       expect(text, code).not.toBe(english);
       expect(valuesIn(text), code).toEqual(valuesIn(english));
+      expect(text.replace(english, ''), code).not.toMatch(/«(?:reason|cause|what|when)»/);
     }
   }
+});
+
+test('English prose is quoted after the translated sentence, and never joins it', () => {
+  setLanguage('fr');
+  expect(describeFailure(new OrreryError('bad-key', { reason: 'it has more than 512 bytes' })).what).toMatch(
+    /^[^:]+ valide\. En anglais : « The record key is not valid: it has more than 512 bytes\. »$/,
+  );
 });
 
 test('details are kept as they are, and a text of another release is shown unchanged', () => {

@@ -36,8 +36,20 @@ function withMonitorName(text: string): string {
 }
 
 /**
+ * The details that are names, numbers or another program's output, and so have no language. Any other is English prose,
+ * which a translated sentence never receives.
+ */
+const VALUES: ReadonlySet<string> = new Set(
+  `aheadMs allow architecture command container context contexts encoding example exitCode fault file folder from have hook
+  host key limit log method ms name namespace need newest node nodes origin ours path peer pid place places pod port product
+  profiles project retryAfterS role running seconds server service slave_id theirs times to url version worker`.split(
+    /\s+/,
+  ),
+);
+
+/**
  * Translates a reported error. The journal keeps an error's text but not its details, so they are read from the text.
- * Details stay in English, and so does a text that does not follow the error table.
+ * A sentence is wholly in one language: if the English one says more, it follows as a quotation.
  */
 export function describeReported({ code, error: reported, todo = '' }: Reported): ErrorDescription {
   const error = code === 'starting' ? withMonitorName(reported) : reported;
@@ -45,7 +57,10 @@ export function describeReported({ code, error: reported, todo = '' }: Reported)
   if (language === 'en' || !isErrorCode(code)) return { what: error, todo };
   const translate = (text: string, english: string, translated: string): string => {
     const details = detailsIn(text, english);
-    return details === null ? text : fill(translated, details);
+    if (details === null) return text;
+    const values = Object.entries(details).filter(([name]) => VALUES.has(name));
+    const sentence = fill(translated, Object.fromEntries(values));
+    return values.length === Object.keys(details).length ? sentence : `${sentence} ${t('error.in-english', { text })}`;
   };
   const [what, next] = TRANSLATIONS[code][language];
   return { what: translate(error, ERRORS[code].what, what), todo: translate(todo, ERRORS[code].todo, next) };

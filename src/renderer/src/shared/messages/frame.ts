@@ -101,6 +101,7 @@ export const frame = {
     'Le presse-papiers n’est pas disponible. Copiez d’ici :',
     'El portapapeles no está disponible. Cópielo de aquí:',
   ],
+  'error.in-english': ['In English: “{text}”', 'En anglais : « {text} »', 'En inglés: «{text}»'],
   'error.no-task': ['No task was created.', 'Aucune tâche n’a été créée.', 'No se creó ninguna tarea.'],
   'error.some-nodes': [
     '{count, plural, one {Failed on # node} other {Failed on # nodes}}',

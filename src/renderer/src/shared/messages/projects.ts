@@ -71,6 +71,17 @@ export const projects = {
     'Reconstruit et redémarre ce qui a changé dans ses fichiers.',
     'Reconstruye y reinicia lo que cambió en sus archivos.',
   ],
+  'projects.env-missing': [
+    'The project needs {file}.',
+    'Le projet a besoin de {file}.',
+    'El proyecto necesita {file}.',
+  ],
+  'projects.env-copy': ['Copy {example} and open', 'Copier {example} et ouvrir', 'Copiar {example} y abrir'],
+  'projects.stops-test': [
+    'The running test is stopped.',
+    'Le test en cours est arrêté.',
+    'Se detiene la prueba en curso.',
+  ],
   'projects.close': ['Close project', 'Fermer le projet', 'Cerrar proyecto'],
   'projects.close-title': ['Close {name}?', 'Fermer {name} ?', '¿Cerrar {name}?'],
   'projects.close-text.copy': [

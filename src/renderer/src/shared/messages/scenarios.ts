@@ -39,9 +39,9 @@ export const scenarios = {
     'Envía peticiones a {host}, un host remoto: {requests}.',
   ],
   'scenario.closes-cluster': [
-    'The running cluster ({nodes} nodes) and its load test will be stopped.',
-    'Le cluster en cours ({nodes} nœuds) et son test de charge seront arrêtés.',
-    'Se detendrán el clúster en marcha ({nodes} nodos) y su prueba de carga.',
+    'The running cluster ({nodes} nodes) will be stopped.',
+    'Le cluster en cours ({nodes} nœuds) sera arrêté.',
+    'Se detendrá el clúster en marcha ({nodes} nodos).',
   ],
   'scenario.closes-sandbox': [
     'Its sandbox is deleted. Close the application’s tabs first, because they will lead to the real project.',

@@ -22,8 +22,8 @@ export const applicationErrors = {
     es: ['{node} es un programa externo: Orrery no lo inició y no puede detenerlo.', 'Deténgalo donde se inició.'],
   },
   'node-busy': {
-    fr: ['L’état du nœud ne le permet pas : {reason}.', 'Vérifiez son état, puis réessayez.'],
-    es: ['El estado del nodo no lo permite: {reason}.', 'Compruebe su estado y reinténtelo.'],
+    fr: ['L’état du nœud ne le permet pas.', 'Vérifiez son état, puis réessayez.'],
+    es: ['El estado del nodo no lo permite.', 'Compruebe su estado y reinténtelo.'],
   },
   'task-queued': {
     fr: [
@@ -36,79 +36,70 @@ export const applicationErrors = {
     ],
   },
   'function-refused': {
-    fr: ['La fonction ne peut pas être exécutée ainsi : {reason}.', 'Rien n’a été exécuté. Voir docs/functions.md.'],
-    es: ['La función no se puede ejecutar así: {reason}.', 'No se ha ejecutado nada. Consulte docs/functions.md.'],
+    fr: ['La fonction ne peut pas être exécutée ainsi.', 'Rien n’a été exécuté. Voir docs/functions.md.'],
+    es: ['La función no se puede ejecutar así.', 'No se ha ejecutado nada. Consulte docs/functions.md.'],
   },
   'function-failed': {
-    fr: ['{file} ne se charge pas.\n{reason}', 'Corrigez cela, puis réessayez.'],
-    es: ['{file} no se carga.\n{reason}', 'Corríjalo y vuelva a intentarlo.'],
+    fr: ['{file} ne se charge pas.', 'Corrigez cela, puis réessayez.'],
+    es: ['{file} no se carga.', 'Corríjalo y vuelva a intentarlo.'],
   },
   'bad-fault': {
-    fr: ['Panne non valide : {reason}.', 'Voir docs/faults.md.'],
-    es: ['Fallo no válido: {reason}.', 'Consulte docs/faults.md.'],
+    fr: ['Panne non valide.', 'Voir docs/faults.md.'],
+    es: ['Fallo no válido.', 'Consulte docs/faults.md.'],
   },
   'role-unresolved': {
-    fr: ['Rôle introuvable : {reason}.', 'orrery ps montre les rôles des bases répliquées.'],
-    es: ['No se encontró el rol: {reason}.', 'orrery ps muestra los roles de las bases replicadas.'],
+    fr: ['Rôle introuvable.', 'orrery ps montre les rôles des bases répliquées.'],
+    es: ['No se encontró el rol.', 'orrery ps muestra los roles de las bases replicadas.'],
   },
   'store-unhealthy': {
-    fr: ['La base n’est pas saine : {reason}.', 'Lisez les journaux de ses membres.'],
-    es: ['La base de datos no está sana: {reason}.', 'Lea los logs de sus miembros.'],
+    fr: ['La base n’est pas saine.', 'Lisez les journaux de ses membres.'],
+    es: ['La base de datos no está sana.', 'Lea los logs de sus miembros.'],
   },
   'unknown-fault': {
     fr: ['Il n’y a pas de panne {fault}.', 'orrery faults liste les pannes actives.'],
     es: ['No existe el fallo {fault}.', 'orrery faults enumera los fallos activos.'],
   },
   'fault-not-held': {
-    fr: [
-      'Le watchdog qui met fin à cette panne n’a pas démarré : {reason}.',
-      'Rien n’a été modifié. Lancez orrery doctor.',
-    ],
-    es: ['El watchdog que termina este fallo no se inició: {reason}.', 'No se cambió nada. Ejecute orrery doctor.'],
+    fr: ['Le watchdog qui met fin à cette panne n’a pas démarré.', 'Rien n’a été modifié. Lancez orrery doctor.'],
+    es: ['El watchdog que termina este fallo no se inició.', 'No se cambió nada. Ejecute orrery doctor.'],
   },
   'fault-not-seen': {
-    fr: [
-      'La panne n’a eu aucun effet mesurable : {reason}.',
-      'Elle a été annulée. Vérifiez les nœuds concernés et réessayez.',
-    ],
-    es: [
-      'El fallo no tuvo ningún efecto medible: {reason}.',
-      'Se revirtió. Compruebe los nodos afectados y reinténtelo.',
-    ],
+    fr: ['La panne n’a eu aucun effet mesurable.', 'Elle a été annulée. Vérifiez les nœuds concernés et réessayez.'],
+    es: ['El fallo no tuvo ningún efecto medible.', 'Se revirtió. Compruebe los nodos afectados y reinténtelo.'],
   },
   'fault-not-possible': {
     fr: [
-      'Le noyau de l’hôte Docker ne prend pas en charge cette panne : {reason}.',
+      'Le noyau de l’hôte Docker ne prend pas en charge cette panne.',
       'Mettez plutôt le conteneur en pause, ou arrêtez-le.',
     ],
-    es: ['El núcleo del host de Docker no admite este fallo: {reason}.', 'En su lugar, pause o detenga el contenedor.'],
+    es: ['El núcleo del host de Docker no admite este fallo.', 'En su lugar, pause o detenga el contenedor.'],
   },
   'bad-scenario': {
-    fr: ['Scénario non valide, {place} : {reason}.', 'Voir docs/scenarios.md.'],
-    es: ['Escenario no válido, {place}: {reason}.', 'Consulte docs/scenarios.md.'],
+    fr: ['Scénario non valide, {place}.', 'Voir docs/scenarios.md.'],
+    es: ['Escenario no válido, {place}.', 'Consulte docs/scenarios.md.'],
   },
   'unknown-city': {
-    fr: ['Aucune ville ne s’appelle {name}.', 'Vérifiez l’orthographe, ou donnez des coordonnées.'],
-    es: ['No se conoce ninguna ciudad llamada {name}.', 'Compruebe la ortografía, o indique coordenadas.'],
-  },
-  'weather-unavailable': {
     fr: [
-      'La source météo n’est pas disponible : {reason}.',
-      'Réessayez plus tard ({when}), ou utilisez les données de démonstration.',
+      'Aucune ville ne s’appelle {name}.',
+      'Vérifiez l’orthographe, ou donnez des coordonnées. La démonstration n’a que de grandes villes.',
     ],
     es: [
-      'La fuente meteorológica no está disponible: {reason}.',
-      'Reinténtelo más tarde ({when}), o use los datos de demostración.',
+      'No se conoce ninguna ciudad llamada {name}.',
+      'Compruebe la ortografía, o indique coordenadas. La demostración solo tiene ciudades grandes.',
     ],
+  },
+  'weather-unavailable': {
+    fr: ['La source météo n’est pas disponible.', 'Réessayez plus tard, ou utilisez les données de démonstration.'],
+    es: ['La fuente meteorológica no está disponible.', 'Reinténtelo más tarde, o use los datos de demostración.'],
   },
   'weather-quota': {
     fr: [
-      'La source météo n’accepte plus de requêtes pour cette période ({span}) : {reason}',
-      'Réessayez plus tard ({when}), ou utilisez les données de démonstration.',
+      'La source météo n’accepte plus de requêtes pour cette période.',
+      'Réessayez plus tard, ou utilisez les données de démonstration.',
     ],
     es: [
-      'La fuente meteorológica no acepta más peticiones en este periodo ({span}): {reason}',
-      'Reinténtelo más tarde ({when}), o use los datos de demostración.',
+      'La fuente meteorológica no acepta más peticiones en este periodo.',
+      'Reinténtelo más tarde, o use los datos de demostración.',
     ],
   },
   'load-refused': {
@@ -131,36 +122,24 @@ export const applicationErrors = {
     es: ['Aquí un clúster está limitado a {limit} nodos.', 'Quite nodos, o pida menos.'],
   },
   'engine-unavailable': {
-    fr: ['Le runtime de conteneurs n’est pas disponible : {reason}.', 'Démarrez Docker, ou lancez orrery doctor.'],
-    es: ['El runtime de contenedores no está disponible: {reason}.', 'Inicie Docker, o ejecute orrery doctor.'],
+    fr: ['Le runtime de conteneurs n’est pas disponible.', 'Démarrez Docker, ou lancez orrery doctor.'],
+    es: ['El runtime de contenedores no está disponible.', 'Inicie Docker, o ejecute orrery doctor.'],
   },
   'host-unavailable': {
-    fr: [
-      'L’hôte {host} ne répond pas : {reason}.',
-      'Vérifiez que l’hôte est joignable et que son démon Docker tourne.',
-    ],
-    es: [
-      'El host {host} no responde: {reason}.',
-      'Compruebe que el host es accesible y que su demonio de Docker funciona.',
-    ],
+    fr: ['L’hôte {host} ne répond pas.', 'Vérifiez que l’hôte est joignable et que son démon Docker tourne.'],
+    es: ['El host {host} no responde.', 'Compruebe que el host es accesible y que su demonio de Docker funciona.'],
   },
   'host-unfit': {
-    fr: ['L’hôte {host} est inutilisable : {reason}.', 'Corrigez cela, puis réessayez.'],
-    es: ['El host {host} no se puede usar: {reason}.', 'Corríjalo y reinténtelo.'],
+    fr: ['L’hôte {host} est inutilisable.', 'Corrigez cela, puis réessayez.'],
+    es: ['El host {host} no se puede usar.', 'Corríjalo y reinténtelo.'],
   },
   'engine-failed': {
-    fr: ['Le runtime a signalé une erreur : {reason}.', 'Lancez orrery doctor.'],
-    es: ['El runtime informó de un error: {reason}.', 'Ejecute orrery doctor.'],
+    fr: ['Le runtime a signalé une erreur.', 'Lancez orrery doctor.'],
+    es: ['El runtime informó de un error.', 'Ejecute orrery doctor.'],
   },
   'image-build-failed': {
-    fr: [
-      'L’image n’a pas pu être construite : {reason}.',
-      'Lancez orrery doctor ; la fenêtre montre le journal de construction.',
-    ],
-    es: [
-      'No se pudo construir la imagen: {reason}.',
-      'Ejecute orrery doctor; la ventana muestra el log de construcción.',
-    ],
+    fr: ['L’image n’a pas pu être construite.', 'Lancez orrery doctor ; la fenêtre montre le journal de construction.'],
+    es: ['No se pudo construir la imagen.', 'Ejecute orrery doctor; la ventana muestra el log de construcción.'],
   },
   'port-taken': {
     fr: [
@@ -183,8 +162,8 @@ export const applicationErrors = {
     ],
   },
   'not-ready': {
-    fr: ['{node} n’est pas devenu prêt : {ms} ms d’attente pour {awaited}.', 'Consultez ses journaux.'],
-    es: ['{node} no llegó a estar listo: {ms} ms de espera por {awaited}.', 'Consulte sus logs.'],
+    fr: ['{node} n’est pas devenu prêt en {ms} ms.', 'Consultez ses journaux.'],
+    es: ['{node} no llegó a estar listo en {ms} ms.', 'Consulte sus logs.'],
   },
   'node-crashes': {
     fr: [
@@ -198,11 +177,11 @@ export const applicationErrors = {
   },
   'home-unwritable': {
     fr: [
-      'Impossible d’écrire dans le dossier de données : {reason}.',
+      'Impossible d’écrire dans le dossier de données.',
       'Libérez de l’espace disque, ou faites pointer ORRERY_HOME vers un dossier accessible en écriture.',
     ],
     es: [
-      'No se puede escribir en la carpeta de datos: {reason}.',
+      'No se puede escribir en la carpeta de datos.',
       'Libere espacio en disco, o apunte ORRERY_HOME a una carpeta con permiso de escritura.',
     ],
   },
@@ -230,6 +209,14 @@ export const applicationErrors = {
       'Pruebe solo sistemas propios. Para permitirlo, escriba el host en la ventana o use --allow-remote.',
     ],
   },
+  'node-down': {
+    fr: ['{node} est arrêté : rien n’a été envoyé.', 'Relancez-le, s’il ne revient pas de lui-même.'],
+    es: ['{node} está caído, así que no se envió nada.', 'Reláncelo si no vuelve por sí solo.'],
+  },
+  'update-failed': {
+    fr: ['La mise à jour n’a pas pu être téléchargée.', 'Rien n’a été installé. Réessayez plus tard.'],
+    es: ['No se pudo descargar la actualización.', 'No se instaló nada. Reinténtelo más tarde.'],
+  },
   'panel-running': {
     fr: [
       'Une autre instance d’Orrery (processus {pid}) utilise le même dossier de données.',
@@ -246,11 +233,11 @@ export const applicationErrors = {
   },
   'journal-failed': {
     fr: [
-      'Impossible d’écrire le journal : {reason}.',
+      'Impossible d’écrire le journal.',
       'Vérifiez que le dossier de données est accessible en écriture et que son disque a de la place. Le cluster continue de tourner.',
     ],
     es: [
-      'No se puede escribir el diario: {reason}.',
+      'No se puede escribir el diario.',
       'Compruebe que la carpeta de datos admite escritura y que su disco tiene espacio. El clúster sigue en marcha.',
     ],
   },
@@ -283,8 +270,8 @@ export const applicationErrors = {
     es: ['El origen {origin} no tiene acceso a Orrery.', 'Abra el enlace que mostró orrery.'],
   },
   'bad-recording': {
-    fr: ['Cet enregistrement ne peut pas être lu : {reason}.', 'Choisissez un fichier écrit par orrery record.'],
-    es: ['Esta grabación no se puede reproducir: {reason}.', 'Elija un archivo escrito por orrery record.'],
+    fr: ['Cet enregistrement ne peut pas être lu.', 'Choisissez un fichier écrit par orrery record.'],
+    es: ['Esta grabación no se puede reproducir.', 'Elija un archivo escrito por orrery record.'],
   },
   recorded: {
     fr: ['Ceci est un enregistrement : rien ne tourne.', 'Fermez-le, puis démarrez un cluster.'],
@@ -311,7 +298,7 @@ export const applicationErrors = {
     ],
   },
   'bad-usage': {
-    fr: ['Valeur non valide : {reason}.', 'Voir --help.'],
-    es: ['Valor no válido: {reason}.', 'Consulte --help.'],
+    fr: ['Valeur non valide.', 'Voir --help.'],
+    es: ['Valor no válido.', 'Consulte --help.'],
   },
 } satisfies Partial<ErrorTranslations>;

@@ -4,11 +4,11 @@ import type { ErrorTranslations } from './translations.ts';
 export const kubernetesErrors = {
   'no-kubeconfig': {
     fr: [
-      'Il n’y a pas de kubeconfig utilisable : {cause}.',
+      'Il n’y a pas de kubeconfig utilisable.',
       'Démarrez un cluster, par exemple avec minikube start, ou définissez KUBECONFIG.',
     ],
     es: [
-      'No hay ningún kubeconfig utilizable: {cause}.',
+      'No hay ningún kubeconfig utilizable.',
       'Inicie un clúster, por ejemplo con minikube start, o defina KUBECONFIG.',
     ],
   },
@@ -40,31 +40,25 @@ export const kubernetesErrors = {
     ],
   },
   'kubernetes-unreachable': {
-    fr: [
-      'Kubernetes ne répond pas à {server} : {cause}.',
-      'Démarrez le cluster, ou vérifiez la connexion avec kubectl version.',
-    ],
-    es: [
-      'Kubernetes no responde en {server}: {cause}.',
-      'Inicie el clúster, o compruebe la conexión con kubectl version.',
-    ],
+    fr: ['Kubernetes ne répond pas à {server}.', 'Démarrez le cluster, ou vérifiez la connexion avec kubectl version.'],
+    es: ['Kubernetes no responde en {server}.', 'Inicie el clúster, o compruebe la conexión con kubectl version.'],
   },
   'kubernetes-login': {
     fr: [
-      'La connexion au contexte {context} a expiré ou n’est pas valide : {cause}.',
+      'La connexion au contexte {context} a expiré ou n’est pas valide.',
       'Reconnectez-vous, jusqu’à ce que kubectl get pods fonctionne. Un programme de connexion doit être dans le PATH avec lequel Orrery démarre.',
     ],
     es: [
-      'La sesión del contexto {context} caducó o no es válida: {cause}.',
+      'La sesión del contexto {context} caducó o no es válida.',
       'Vuelva a iniciar sesión, hasta que kubectl get pods funcione. El programa de inicio de sesión debe estar en el PATH con el que arranca Orrery.',
     ],
   },
   'kubernetes-forbidden': {
     fr: [
-      'Il manque une permission dans le namespace {namespace} : {cause}.',
+      'Il manque une permission dans le namespace {namespace}.',
       'Demandez le rôle edit dans ce namespace, ou choisissez-en un autre.',
     ],
-    es: ['Falta un permiso en el namespace {namespace}: {cause}.', 'Pida el rol edit en ese namespace, o elija otro.'],
+    es: ['Falta un permiso en el namespace {namespace}.', 'Pida el rol edit en ese namespace, o elija otro.'],
   },
   'no-storage-class': {
     fr: [
@@ -78,31 +72,31 @@ export const kubernetesErrors = {
   },
   'pod-unschedulable': {
     fr: [
-      'Le pod {pod} ne peut pas être planifié : {cause}.',
+      'Le pod {pod} ne peut pas être planifié.',
       'Démarrez moins de nœuds, ou donnez au cluster les machines, la mémoire ou les volumes qui lui manquent.',
     ],
     es: [
-      'El pod {pod} no se puede planificar: {cause}.',
+      'El pod {pod} no se puede planificar.',
       'Inicie menos nodos, o dé al clúster las máquinas, la memoria o los volúmenes que le faltan.',
     ],
   },
   'image-not-delivered': {
     fr: [
-      'L’image n’est pas parvenue au cluster Kubernetes {context} : {reason}.',
+      'L’image n’est pas parvenue au cluster Kubernetes {context}.',
       'Corrigez cela, ou indiquez un registre où vous pouvez pousser et d’où le cluster peut tirer.',
     ],
     es: [
-      'La imagen no llegó al clúster de Kubernetes {context}: {reason}.',
+      'La imagen no llegó al clúster de Kubernetes {context}.',
       'Corríjalo, o indique un registro de imágenes al que pueda subir y del que el clúster pueda descargar.',
     ],
   },
   'image-not-pulled': {
     fr: [
-      'Le pod {pod} ne peut pas tirer son image : {cause}.',
+      'Le pod {pod} ne peut pas tirer son image.',
       'Choisissez un registre que le cluster peut joindre. S’il est privé, ajoutez un pull secret au ServiceAccount par défaut.',
     ],
     es: [
-      'El pod {pod} no puede descargar su imagen: {cause}.',
+      'El pod {pod} no puede descargar su imagen.',
       'Elija un registro de imágenes accesible para el clúster. Si es privado, añada un pull secret a la ServiceAccount predeterminada.',
     ],
   },
@@ -117,7 +111,7 @@ export const kubernetesErrors = {
     ],
   },
   'pod-not-started': {
-    fr: ['Le pod {pod} n’a pas démarré : {cause}.', 'kubectl describe pod {pod} montre ses événements.'],
-    es: ['El pod {pod} no se inició: {cause}.', 'kubectl describe pod {pod} muestra sus eventos.'],
+    fr: ['Le pod {pod} n’a pas démarré.', 'kubectl describe pod {pod} montre ses événements.'],
+    es: ['El pod {pod} no se inició.', 'kubectl describe pod {pod} muestra sus eventos.'],
   },
 } satisfies Partial<ErrorTranslations>;

@@ -3,36 +3,36 @@ import type { ErrorTranslations } from './translations.ts';
 
 export const nodeErrors = {
   'bad-request': {
-    fr: ['La requête n’est pas valide : {reason}.', 'Corrigez la requête et réessayez.'],
-    es: ['La petición no es válida: {reason}.', 'Corrija la petición y reinténtelo.'],
+    fr: ['La requête n’est pas valide.', 'Corrigez la requête et réessayez.'],
+    es: ['La petición no es válida.', 'Corrija la petición y reinténtelo.'],
   },
   'bad-json': {
-    fr: ['Le corps n’est pas du JSON valide : {reason}.', 'Envoyez un corps JSON.'],
-    es: ['El cuerpo no es JSON válido: {reason}.', 'Envíe un cuerpo JSON.'],
+    fr: ['Le corps n’est pas du JSON valide.', 'Envoyez un corps JSON.'],
+    es: ['El cuerpo no es JSON válido.', 'Envíe un cuerpo JSON.'],
   },
   'bad-expression': {
-    fr: ['Ce n’est pas une expression : {reason}.', 'N’utilisez que des chiffres, + - * / ( ) . et des espaces.'],
-    es: ['Esto no es una expresión: {reason}.', 'Use solo dígitos, + - * / ( ) . y espacios.'],
+    fr: ['Ce n’est pas une expression.', 'N’utilisez que des chiffres, + - * / ( ) . et des espaces.'],
+    es: ['Esto no es una expresión.', 'Use solo dígitos, + - * / ( ) . y espacios.'],
   },
   'bad-key': {
-    fr: ['La clé de l’enregistrement n’est pas valide : {reason}.', 'Utilisez de 1 à 512 octets d’UTF-8.'],
-    es: ['La clave del registro no es válida: {reason}.', 'Use de 1 a 512 bytes de UTF-8.'],
+    fr: ['La clé de l’enregistrement n’est pas valide.', 'Utilisez de 1 à 512 octets d’UTF-8.'],
+    es: ['La clave del registro no es válida.', 'Use de 1 a 512 bytes de UTF-8.'],
   },
   'not-found': {
-    fr: ['{what} n’existe pas.', 'Vérifiez son nom.'],
-    es: ['{what} no existe.', 'Compruebe su nombre.'],
+    fr: ['L’élément demandé n’existe pas.', 'Vérifiez son nom.'],
+    es: ['El elemento solicitado no existe.', 'Compruebe su nombre.'],
   },
   'unknown-path': {
-    fr: ['{path} n’existe pas.', 'Utilisez {instead}.'],
-    es: ['{path} no existe.', 'Utilice {instead}.'],
+    fr: ['{path} n’existe pas.', 'Utilisez un autre chemin.'],
+    es: ['{path} no existe.', 'Utilice otra ruta.'],
   },
   'method-not-allowed': {
     fr: ['{method} n’est pas permis ici.', 'Utilisez {allow}.'],
     es: ['{method} no se permite aquí.', 'Utilice {allow}.'],
   },
   conflict: {
-    fr: ['Conflit : {reason}.', 'Utilisez un autre identifiant ou nom, ou résolvez le conflit.'],
-    es: ['Conflicto: {reason}.', 'Use otro identificador o nombre, o resuelva el conflicto.'],
+    fr: ['Conflit.', 'Utilisez un autre identifiant ou nom, ou résolvez le conflit.'],
+    es: ['Conflicto.', 'Use otro identificador o nombre, o resuelva el conflicto.'],
   },
   'unsupported-encoding': {
     fr: ['Content-Encoding {encoding} n’est pas pris en charge.', 'Envoyez le contenu sans Content-Encoding.'],
@@ -47,16 +47,16 @@ export const nodeErrors = {
     es: ['El cuerpo supera {limit} bytes.', 'Envíe un cuerpo más pequeño.'],
   },
   unprocessable: {
-    fr: ['Le corps n’a pas la structure attendue : {reason}.', 'Voir le schéma dans /docs.'],
-    es: ['El cuerpo no tiene la estructura esperada: {reason}.', 'Consulte el esquema en /docs.'],
+    fr: ['Le corps n’a pas la structure attendue.', 'Voir le schéma dans /docs.'],
+    es: ['El cuerpo no tiene la estructura esperada.', 'Consulte el esquema en /docs.'],
   },
   'too-many': {
-    fr: ['Limite atteinte ({limit}) : {what}.', 'Réessayez dans {retryAfterS} s.'],
-    es: ['Límite alcanzado ({limit}): {what}.', 'Reinténtelo en {retryAfterS} s.'],
+    fr: ['Limite atteinte ({limit}).', 'Réessayez dans {retryAfterS} s.'],
+    es: ['Límite alcanzado ({limit}).', 'Reinténtelo en {retryAfterS} s.'],
   },
   internal: {
-    fr: ['Erreur interne : {reason}.', 'Consultez les journaux de {node}.'],
-    es: ['Error interno: {reason}.', 'Consulte los logs de {node}.'],
+    fr: ['Erreur interne.', 'Consultez les journaux de {node}.'],
+    es: ['Error interno.', 'Consulte los logs de {node}.'],
   },
   'already-registered': {
     fr: [
@@ -70,21 +70,21 @@ export const nodeErrors = {
   },
   'external-unhealthy': {
     fr: [
-      'GET {url}/health n’a pas répondu 200 : {reason}.',
+      'GET {url}/health n’a pas répondu 200.',
       'Démarrez d’abord le worker, à une adresse que le cluster peut joindre. GET /health doit renvoyer 200.',
     ],
     es: [
-      'GET {url}/health no respondió 200: {reason}.',
+      'GET {url}/health no respondió 200.',
       'Inicie antes el worker, en una dirección accesible para el clúster. GET /health debe devolver 200.',
     ],
   },
   'external-refused': {
     fr: [
-      'POST {url}/register-slave-api/{slave_id} n’a pas répondu 200 : {reason}.',
+      'POST {url}/register-slave-api/{slave_id} n’a pas répondu 200.',
       'Le worker doit accepter son identifiant sur POST /register-slave-api/<id> et renvoyer 200.',
     ],
     es: [
-      'POST {url}/register-slave-api/{slave_id} no respondió 200: {reason}.',
+      'POST {url}/register-slave-api/{slave_id} no respondió 200.',
       'El worker debe aceptar su identificador en POST /register-slave-api/<id> y devolver 200.',
     ],
   },
@@ -103,16 +103,16 @@ export const nodeErrors = {
     es: ['{node} aún se está iniciando.', 'Reinténtelo en un momento.'],
   },
   overloaded: {
-    fr: ['Les workers sont surchargés : {reason}.', 'Réessayez dans {retryAfterS} s.'],
-    es: ['Los workers están sobrecargados: {reason}.', 'Reinténtelo en {retryAfterS} s.'],
+    fr: ['Les workers sont surchargés.', 'Réessayez dans {retryAfterS} s.'],
+    es: ['Los workers están sobrecargados.', 'Reinténtelo en {retryAfterS} s.'],
   },
   'worker-lost': {
     fr: [
-      '{worker} a été perdu pendant la tâche, qui n’est pas retentée : {reason}.',
+      '{worker} a été perdu pendant la tâche, qui n’est pas retentée.',
       'Ne réessayez que si la tâche est idempotente ou porte un identifiant choisi par vous.',
     ],
     es: [
-      '{worker} se perdió durante la tarea, que no se reintenta: {reason}.',
+      '{worker} se perdió durante la tarea, que no se reintenta.',
       'Reinténtelo solo si la tarea es idempotente o tiene un identificador elegido por usted.',
     ],
   },
@@ -194,8 +194,8 @@ export const nodeErrors = {
     es: ['El par pertenece al clúster {theirs}, no a {ours}.', 'Compruebe su configuración.'],
   },
   'bad-config': {
-    fr: ['La configuration n’est pas valide : {reason}.', 'Corrigez la variable d’environnement.'],
-    es: ['La configuración no es válida: {reason}.', 'Corrija la variable de entorno.'],
+    fr: ['La configuration n’est pas valide.', 'Corrigez la variable d’environnement.'],
+    es: ['La configuración no es válida.', 'Corrija la variable de entorno.'],
   },
   'disk-full': {
     fr: [
@@ -209,29 +209,26 @@ export const nodeErrors = {
     es: ['{node} alcanzó su límite de memoria.', 'Elimine registros.'],
   },
   'log-corrupt': {
-    fr: [
-      'Le journal de {node} est corrompu à {where}.',
-      'Restaurez le volume, ou retirez le nœud et laissez-le être réparé.',
-    ],
-    es: ['El log de {node} está corrupto en {where}.', 'Restaure el volumen, o quite el nodo y deje que se repare.'],
+    fr: ['Le journal de {node} est corrompu.', 'Restaurez le volume, ou retirez le nœud et laissez-le être réparé.'],
+    es: ['El log de {node} está corrupto.', 'Restaure el volumen, o quite el nodo y deje que se repare.'],
   },
   'last-copies': {
     fr: [
-      'Le volume de {node} est corrompu, et certains de ses enregistrements n’ont pas d’autre réplique disponible : {reason}',
+      'Le volume de {node} est corrompu, et certains de ses enregistrements n’ont pas d’autre réplique disponible.',
       'Rien n’a été modifié. Démarrez les autres datanodes, ou restaurez le volume.',
     ],
     es: [
-      'El volumen de {node} está corrupto, y algunos de sus registros no tienen otra réplica disponible: {reason}',
+      'El volumen de {node} está corrupto, y algunos de sus registros no tienen otra réplica disponible.',
       'No se cambió nada. Inicie los otros datanodes, o restaure el volumen.',
     ],
   },
   'format-unknown': {
     fr: [
-      '{what} a la version de format {version} ; cette version d’Orrery lit jusqu’à {newest}.',
+      'Ces données ont la version de format {version} ; cette version d’Orrery lit jusqu’à {newest}.',
       'Ouvrez-le avec la version qui l’a écrit, ou une plus récente. Rien n’a été modifié.',
     ],
     es: [
-      '{what} tiene la versión de formato {version}; esta versión de Orrery lee hasta la {newest}.',
+      'Estos datos tienen la versión de formato {version}; esta versión de Orrery lee hasta la {newest}.',
       'Ábralo con la versión que lo escribió, o una posterior. No se cambió nada.',
     ],
   },

@@ -18,65 +18,62 @@ export const projectErrors = {
   },
   'tap-refused': {
     fr: [
-      'Le trafic de {container} ne peut pas être observé : {reason}.',
+      'Le trafic de {container} ne peut pas être observé.',
       'Autorisez NET_ADMIN et NET_RAW pour les conteneurs. Les autres fonctions s’en passent.',
     ],
     es: [
-      'No se puede observar el tráfico de {container}: {reason}.',
+      'No se puede observar el tráfico de {container}.',
       'Permita NET_ADMIN y NET_RAW a los contenedores. Las demás funciones no los necesitan.',
     ],
   },
   'outside-not-blocked': {
     fr: [
-      'Les appels qui sortent du projet ne peuvent pas être bloqués : {reason}.',
+      'Les appels qui sortent du projet ne peuvent pas être bloqués.',
       'Dirigez l’application vers un simulacre, comme un faux serveur de messagerie, et lancez sans le blocage.',
     ],
     es: [
-      'No se pueden bloquear las llamadas que salen del proyecto: {reason}.',
+      'No se pueden bloquear las llamadas que salen del proyecto.',
       'Dirija la aplicación a un doble de prueba, como un servidor de correo falso, y ejecute sin el bloqueo.',
     ],
   },
   'sandbox-refused': {
     fr: [
-      '{project} ne peut pas être testé sur une copie : {reason}.',
+      '{project} ne peut pas être testé sur une copie.',
       'Changez cela, ou arrêtez le service si le test n’en a pas besoin. --in-place teste les pannes sur le projet lui-même.',
     ],
     es: [
-      '{project} no se puede probar en una copia: {reason}.',
+      '{project} no se puede probar en una copia.',
       'Cambie eso, o detenga el servicio si la prueba no lo necesita. --in-place prueba las caídas en el propio proyecto.',
     ],
   },
   'stop-not-accepted': {
     fr: [
-      'Ce moteur doit arrêter {project} pour le copier. {losses}.',
+      'Ce moteur doit arrêter {project} pour le copier.',
       'Arrêtez le projet vous-même, ou acceptez cela avec --yes.',
     ],
-    es: [
-      'Este motor tiene que detener {project} para copiarlo. {losses}.',
-      'Detenga usted el proyecto, o acéptelo con --yes.',
-    ],
+    es: ['Este motor tiene que detener {project} para copiarlo.', 'Detenga usted el proyecto, o acéptelo con --yes.'],
   },
   'sandbox-failed': {
-    fr: ['La copie n’a pas pu être créée : {reason}.', 'Corrigez la cause et réessayez.'],
-    es: ['No se pudo crear la copia: {reason}.', 'Corrija la causa e inténtelo de nuevo.'],
+    fr: ['La copie n’a pas pu être créée.', 'Corrigez la cause et réessayez.'],
+    es: ['No se pudo crear la copia.', 'Corrija la causa e inténtelo de nuevo.'],
   },
   'original-not-started': {
     fr: [
-      '{project} n’est plus comme avant le test : {reason}.',
+      '{project} n’est plus comme avant le test.',
       'Vérifiez ses données, puis lancez docker compose up -d. Si le test de fumée en est la cause, faites-lui appeler docker par le PATH.',
     ],
     es: [
-      '{project} no está como antes de la prueba: {reason}.',
+      '{project} no está como antes de la prueba.',
       'Revise sus datos y ejecute docker compose up -d. Si lo causó la prueba de humo, haga que llame a docker a través de PATH.',
     ],
   },
   'project-not-found': {
     fr: [
-      'Il n’y a pas de projet Compose à {path} : {reason}.',
+      'Il n’y a pas de projet Compose à {path}.',
       'Indiquez un dossier qui contient un compose.yaml, ou le nom d’un projet qui tourne.',
     ],
     es: [
-      'No hay ningún proyecto de Compose en {path}: {reason}.',
+      'No hay ningún proyecto de Compose en {path}.',
       'Indique una carpeta con un compose.yaml, o el nombre de un proyecto en marcha.',
     ],
   },
@@ -153,15 +150,12 @@ export const projectErrors = {
     ],
   },
   'project-unwell': {
-    fr: [
-      'Le projet n’est pas sain : {reason}.',
-      'Corrigez cela d’abord. Le journal du service peut en montrer la cause.',
-    ],
-    es: ['El proyecto no está sano: {reason}.', 'Corríjalo primero. El log del servicio puede mostrar la causa.'],
+    fr: ['Le projet n’est pas sain.', 'Corrigez cela d’abord. Le journal du service peut en montrer la cause.'],
+    es: ['El proyecto no está sano.', 'Corríjalo primero. El log del servicio puede mostrar la causa.'],
   },
   'run-in-progress': {
-    fr: ['Déjà en cours : {what}.', 'Attendez sa fin, ou arrêtez-le.'],
-    es: ['Ya está en curso: {what}.', 'Espere a que termine, o deténgalo.'],
+    fr: ['Un test est déjà en cours.', 'Attendez sa fin, ou arrêtez-le.'],
+    es: ['Ya hay una prueba en curso.', 'Espere a que termine, o deténgalo.'],
   },
   'no-project': {
     fr: ['Aucun projet Compose n’est ouvert.', 'Ouvrez-en un.'],
@@ -189,77 +183,91 @@ export const projectErrors = {
   },
   'compose-outdated': {
     fr: [
-      'docker-compose {version} n’accepte pas le projet : {reason}.',
-      'Corrigez le projet. S’il est valide, il demande un Compose plus récent : installez le plugin Docker Compose.',
+      'Compose {version} n’accepte pas le projet.',
+      'Le projet demande peut-être un Compose plus récent. Mettez Docker à jour, ou installez le dernier plugin Compose.',
     ],
     es: [
-      'docker-compose {version} no acepta el proyecto: {reason}.',
-      'Corrija el proyecto. Si es válido, necesita un Compose más reciente: instale el plugin Docker Compose.',
+      'Compose {version} no acepta el proyecto.',
+      'Puede que el proyecto necesite un Compose más reciente. Actualice Docker, o instale el último plugin de Compose.',
+    ],
+  },
+  'env-file-missing': {
+    fr: ['Le projet n’a pas de {file} : Compose a échoué.', 'Copiez {example} sous ce nom, et vérifiez ses valeurs.'],
+    es: ['El proyecto no tiene {file}, así que Compose falló.', 'Copie {example} con ese nombre y revise sus valores.'],
+  },
+  'registry-unreachable': {
+    fr: [
+      'Le registre d’une image est injoignable.',
+      'Vérifiez le réseau et le proxy de Docker, puis rouvrez le projet.',
+    ],
+    es: [
+      'No se puede acceder al registro de una imagen.',
+      'Compruebe la red y el proxy de Docker, y vuelva a abrir el proyecto.',
     ],
   },
   'compose-failed': {
-    fr: ['Compose a échoué : {reason}.', 'Corrigez le projet, puis rouvrez-le.'],
-    es: ['Compose falló: {reason}.', 'Corrija el proyecto y vuelva a abrirlo.'],
+    fr: ['Compose a échoué.', 'Corrigez le projet, puis rouvrez-le.'],
+    es: ['Compose falló.', 'Corrija el proyecto y vuelva a abrirlo.'],
   },
   'compose-cancelled': {
     fr: ['Compose a été annulé.', 'Rouvrez le projet.'],
     es: ['Compose se canceló.', 'Vuelva a abrir el proyecto.'],
   },
   'store-client-failed': {
-    fr: ['Le client de base de données d’Orrery a échoué : {reason}.', 'Réessayez, ou lancez orrery doctor.'],
-    es: ['El cliente de bases de datos de Orrery falló: {reason}.', 'Reinténtelo, o ejecute orrery doctor.'],
+    fr: ['Le client de base de données d’Orrery a échoué.', 'Réessayez, ou lancez orrery doctor.'],
+    es: ['El cliente de bases de datos de Orrery falló.', 'Reinténtelo, o ejecute orrery doctor.'],
   },
   'store-call-failed': {
     fr: [
-      'Une requête à la base a échoué : {reason}.',
+      'Une requête à la base a échoué.',
       'Consultez ses journaux, et vérifiez que l’utilisateur peut lire son état et écrire des données.',
     ],
     es: [
-      'Falló una petición a la base de datos: {reason}.',
+      'Falló una petición a la base de datos.',
       'Consulte sus logs, y compruebe que el usuario puede leer su estado y escribir datos.',
     ],
   },
   'no-replicated-store': {
     fr: [
-      '{project} n’a pas de base répliquée : {reason}.',
+      '{project} n’a pas de base répliquée.',
       'Il faut Redis, Valkey, etcd, PostgreSQL ou MongoDB avec des répliques. Voir examples/redis-sentinel.',
     ],
     es: [
-      '{project} no tiene ninguna base de datos replicada: {reason}.',
+      '{project} no tiene ninguna base de datos replicada.',
       'Necesita Redis, Valkey, etcd, PostgreSQL o MongoDB con réplicas. Consulte examples/redis-sentinel.',
     ],
   },
   'store-unsupported': {
-    fr: ['Pas encore pris en charge : {what} ({nodes}).', 'docs/failover.md liste ce qui est pris en charge.'],
-    es: ['Aún no se admite: {what} ({nodes}).', 'docs/failover.md enumera lo que se admite.'],
+    fr: ['La base de {nodes} n’est pas encore prise en charge.', 'docs/failover.md liste ce qui est pris en charge.'],
+    es: ['Aún no se admite la base de datos de {nodes}.', 'docs/failover.md enumera lo que se admite.'],
   },
   'store-login-failed': {
     fr: [
-      '{product} dans {nodes} a refusé la connexion : {tried}.',
+      '{product} dans {nodes} a refusé la connexion.',
       'Donnez le mot de passe avec --password ou ORRERY_STORE_PASSWORD, et l’utilisateur avec --user. Redis Sentinel peut demander --sentinel-password.',
     ],
     es: [
-      '{product} en {nodes} rechazó el inicio de sesión: {tried}.',
+      '{product} en {nodes} rechazó el inicio de sesión.',
       'Indique la contraseña con --password u ORRERY_STORE_PASSWORD, y el usuario con --user. Redis Sentinel puede necesitar --sentinel-password.',
     ],
   },
   'store-not-ready': {
     fr: [
-      'Le cluster n’est pas prêt pour un basculement : {reason}.',
+      'Le cluster n’est pas prêt pour un basculement.',
       'Aucune panne n’a été injectée. Consultez les journaux de ses membres.',
     ],
     es: [
-      'El clúster no está listo para una conmutación por error: {reason}.',
+      'El clúster no está listo para una conmutación por error.',
       'No se inyectó ningún fallo. Consulte los logs de sus miembros.',
     ],
   },
   'consent-required': {
     fr: [
-      '{product} dans {nodes} contient des données qu’Orrery n’a pas écrites ({data}). Le test provoque exprès des basculements : des écritures de votre application peuvent être perdues, et un primaire sans persistance peut vider ses répliques.',
+      '{product} dans {nodes} contient des données qu’Orrery n’a pas écrites. Le test provoque exprès des basculements : des écritures de votre application peuvent être perdues, et un primaire sans persistance peut vider ses répliques.',
       'Testez une copie, ou acceptez le risque avec --yes.',
     ],
     es: [
-      '{product} en {nodes} contiene datos que Orrery no escribió ({data}). La prueba provoca conmutaciones por error a propósito: pueden perderse escrituras de su aplicación, y un primario sin persistencia puede vaciar sus réplicas.',
+      '{product} en {nodes} contiene datos que Orrery no escribió. La prueba provoca conmutaciones por error a propósito: pueden perderse escrituras de su aplicación, y un primario sin persistencia puede vaciar sus réplicas.',
       'Pruebe una copia, o acepte el riesgo con --yes.',
     ],
   },
