@@ -1,13 +1,10 @@
-/**
- * Configuration of the installers: `npm run package -- --linux deb`, `--win` or `--mac`. ORRERY_FLAVOUR is `release`
- * (the default) or `test`, which lets a debugger attach, as end-to-end tests do.
- */
+/** Configuration of the installers: `npm run package -- --linux deb`, `--win` or `--mac`. */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 
 const root = path.resolve(import.meta.dirname, '..');
 const { devDependencies, author } = JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8'));
-const { GITHUB_REPOSITORY, ELECTRON_DIST, ORRERY_FLAVOUR = 'release' } = process.env;
+const { GITHUB_REPOSITORY, ELECTRON_DIST } = process.env;
 const certificate = process.platform === 'win32' ? process.env.WIN_CSC_LINK : process.env.CSC_LINK;
 const isAdHocSigned = process.platform === 'darwin' && !certificate;
 /**
@@ -62,7 +59,7 @@ export default {
     // On macOS the key is in the Keychain, which prompts for a password whenever an ad hoc signature changes.
     enableCookieEncryption: !isAdHocSigned,
     enableNodeOptionsEnvironmentVariable: false,
-    enableNodeCliInspectArguments: ORRERY_FLAVOUR === 'test',
+    enableNodeCliInspectArguments: false,
     enableEmbeddedAsarIntegrityValidation: true,
     onlyLoadAppFromAsar: true,
     loadBrowserProcessSpecificV8Snapshot: false,

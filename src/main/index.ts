@@ -4,6 +4,7 @@
  */
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
+import { constants } from 'node:os';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { app, BrowserWindow, dialog, shell } from 'electron';
@@ -158,6 +159,7 @@ async function start(): Promise<void> {
   const shown = once(window, 'show');
   const lastCrash = shown.then(() => showLastCrash(crashes, translate, window));
   fireAndForget('start', lastCrash);
+  updates.checkDaily();
 
   const { signal } = new AbortController();
   const watcher = await trayAndNotices(client, preferences, quitSequence.quit);
@@ -277,17 +279,21 @@ function startSingleInstance(): void {
     });
 }
 
-/**
- * Runs the packaged app as a command-line tool. Electron connects to the display as soon as this module has finished
- * loading. On Linux without a display, the command is therefore awaited, so that the module does not finish loading.
- * The drawback is that Electron cannot launch the cluster's nodes as processes in that state.
- */
+/** Runs the packaged app as a command-line tool. */
 async function runAsCommand(command: readonly string[]): Promise<void> {
   process.argv.splice(1, Infinity, 'orrery', ...command);
   const { runCommands } = await import('./app/command-line/command-host.ts');
-  const done = runCommands(rendererFolder, { launcher: utilityProcesses, watchdog: watchdog() });
-  if (process.platform === 'linux' && !process.env['DISPLAY'] && !process.env['WAYLAND_DISPLAY']) await done;
-  else done.catch((error: unknown) => onFault('start', error));
+  const run = (): Promise<never> => runCommands(rendererFolder, { launcher: utilityProcesses, watchdog: watchdog() });
+  // Electron connects to the display once this module has loaded, so without a display it must not finish loading. In
+  // that state, Electron cannot launch nodes as processes.
+  if (process.platform === 'linux' && !process.env['DISPLAY'] && !process.env['WAYLAND_DISPLAY']) return run();
+  // A signal that the command does not handle, or a logout, makes Electron quit with exit code 0.
+  app.on('before-quit', (event) => {
+    event.preventDefault();
+    if (!process.emit('SIGTERM', 'SIGTERM')) app.exit(128 + constants.signals.SIGTERM);
+  });
+  // While it gets ready, Electron replaces all signal handlers with its own.
+  fireAndForget('start', app.whenReady().then(run));
 }
 
 const command = readCommand(process.argv.slice(app.isPackaged ? 1 : 2));

@@ -43,7 +43,6 @@ for (const route of routes) for (const host of ['127.0.0.1', '::1']) forward(hos
 const deadlineMs = Date.now() + STORES_WITHIN_MS;
 await Promise.all(routes.filter(({ isAwaited }) => isAwaited).map((route) => untilListening(route, deadlineMs)));
 
-delete process.env['ELECTRON_RUN_AS_NODE'];
 let isStopping = false;
 process.on('SIGTERM', () => ((isStopping = true), process.kill(-1, 'SIGTERM')));
 spawn(command, { shell: true, stdio: 'inherit' }).on('exit', (code, signal) => {

@@ -21,11 +21,18 @@ test('respects a pinned release line and the off mode', () => {
   expect(isWorthOffering({ ...anything, mode: 'off' }, '1.2.3', '2.0.0')).toBe(false);
 });
 
+test('a skipped version is not announced, but its successor is', () => {
+  const settings = readUpdateSettings({ 'updates.skipped': '1.3.0' });
+  expect(isWorthOffering(settings, '1.2.3', '1.3.0')).toBe(false);
+  expect(isWorthOffering(settings, '1.2.3', '1.3.1')).toBe(true);
+});
+
 test('invalid settings fall back to the defaults', () => {
-  expect(anything).toEqual({ mode: 'notify', line: null });
+  expect(anything).toEqual({ mode: 'notify', line: null, skipped: null });
   expect(readUpdateSettings({ 'updates.mode': 'force', 'updates.line': '1.x' })).toEqual(anything);
   expect(readUpdateSettings({ 'updates.mode': 'off', 'updates.line': '1.0' })).toEqual({
     mode: 'off',
     line: '1.0',
+    skipped: null,
   });
 });

@@ -5,15 +5,18 @@ export type UpdateSettings = {
   mode: 'notify' | 'off';
   /** The release line that this installation is pinned to, such as `1.2`; null for any. */
   line: string | null;
+  /** The version that the user has chosen to skip. */
+  skipped: string | null;
 };
 
 const VERSION = /^\d+\.\d+\.\d+$/;
 
 export function readUpdateSettings(settings: Readonly<Record<string, unknown>>): UpdateSettings {
-  const { 'updates.mode': mode, 'updates.line': line } = settings;
+  const { 'updates.mode': mode, 'updates.line': line, 'updates.skipped': skipped } = settings;
   return {
     mode: mode === 'off' ? 'off' : 'notify',
     line: typeof line === 'string' && /^\d+\.\d+$/.test(line) ? line : null,
+    skipped: typeof skipped === 'string' ? skipped : null,
   };
 }
 
@@ -22,8 +25,8 @@ export function readUpdateSettings(settings: Readonly<Record<string, unknown>>):
  * is pinned to a release line, the version must belong to that line.
  */
 export function isWorthOffering(settings: UpdateSettings, current: string, offered: string): boolean {
-  const { mode, line } = settings;
-  if (mode === 'off') return false;
+  const { mode, line, skipped } = settings;
+  if (mode === 'off' || offered === skipped) return false;
   if (line !== null && lineOf(offered) !== line) return false;
   return VERSION.test(offered) && VERSION.test(current) && offered.localeCompare(current, 'en', { numeric: true }) > 0;
 }

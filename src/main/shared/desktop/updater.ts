@@ -5,6 +5,7 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { app } from 'electron';
+import { messageOf, OrreryError } from '#protocol/errors.ts';
 import type { UpdateState } from '#contract/contract.ts';
 import { isWorthOffering, readUpdateSettings } from './update-choice.ts';
 
@@ -27,10 +28,10 @@ export type Updater = ReturnType<typeof createUpdater>;
 
 const NO_UPDATES: UpdateState = { possible: false, available: null };
 
-/** Creates the updater, which checks for updates now and then once a day, unless the user has turned checks off. */
 export function createUpdater(ports: UpdaterPorts) {
   const hasUpdateFeed = app.isPackaged && existsSync(path.join(process.resourcesPath, SOURCE_FILE));
-  if (!hasUpdateFeed) return { check: async () => NO_UPDATES, install: async () => null, finish: () => false };
+  if (!hasUpdateFeed)
+    return { checkDaily() {}, check: async () => NO_UPDATES, install: async () => null, finish: () => false };
   let notifiedVersion: string | null = null;
   let installer: { quitAndInstall(): void } | null = null;
   const checkFeed = async (): Promise<string | null> => {
@@ -52,15 +53,20 @@ export function createUpdater(ports: UpdaterPorts) {
   const runCheck = () => {
     checkInBackground().catch(ports.onFailure);
   };
-  setInterval(runCheck, CHECK_EVERY_MS).unref();
-  runCheck();
   return {
+    /** Checks now and then once a day, unless the user has turned checks off. */
+    checkDaily() {
+      setInterval(runCheck, CHECK_EVERY_MS).unref();
+      runCheck();
+    },
     /** Checks now at the user's request, regardless of the settings. */
     check: async (): Promise<UpdateState> => ({ possible: true, available: await checkFeed() }),
     /** Downloads the version that was found and requests a quit; `finish` installs it. */
     async install() {
       const { autoUpdater } = (await import('electron-updater')).default;
-      await autoUpdater.downloadUpdate();
+      await autoUpdater.downloadUpdate().catch((cause: unknown) => {
+        throw new OrreryError('update-failed', { reason: messageOf(cause) });
+      });
       installer = autoUpdater;
       // Quit as the menu does, so that the user is asked what to do with the cluster.
       app.quit();

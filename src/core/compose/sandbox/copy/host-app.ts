@@ -20,7 +20,7 @@ export function portOf(typed: string): number | null {
 }
 
 export type HostFacts = {
-  /** Orrery's image, for its launcher, and the Node.js of the host that runs that. */
+  /** Orrery's image, for its launcher, and the Node.js that runs it. */
   image: string;
   node: string;
   user: string;
@@ -61,7 +61,7 @@ export function hostServicesOf(
       user,
       working_dir: folder,
       // Null unsets the image's own.
-      environment: { NODE_ENV: null, ...Object.fromEntries(variables), PORT: String(port), ELECTRON_RUN_AS_NODE: '1' },
+      environment: { NODE_ENV: null, ...Object.fromEntries(variables), PORT: String(port) },
       ports: index === 0 ? [{ target: port, published: String(port), host_ip: '127.0.0.1' }] : [],
       networks: Object.fromEntries((networks.length > 0 ? networks : ['default']).map((key) => [key, null])),
       depends_on: Object.fromEntries(

@@ -3,6 +3,8 @@ import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'n
 import path from 'node:path';
 import { isWithin } from '#core/compose/project/update.ts';
 import type { HostApp, HostFacts } from '#core/compose/sandbox/copy/host-app.ts';
+import { UNHIDDEN_NODE } from '../../../shared/engine/docker/docker-base.ts';
+import { findLinuxNode } from '../../../shared/own-files.ts';
 
 /** These lead to the host's processes, devices and daemons, or belong to Orrery's image. */
 const SYSTEM_FOLDER = /^\/(?:proc|sys|dev|run|boot|lost\+found|orrery)(?:\/|$)/;
@@ -18,7 +20,9 @@ export function hostFactsOf({ folder, env }: HostApp, image: string): HostFacts 
         ? [[one, realpathSync(one)] as const]
         : [],
     );
-  const needed = [folder, process.execPath, env['HOME'] ?? '', ...(env['PATH'] ?? '').split(path.delimiter)]
+  // A package has no Node of its own: Electron cannot run as Node there. Its image is built on the base that it ships.
+  const node = findLinuxNode() ?? UNHIDDEN_NODE;
+  const needed = [folder, node, env['HOME'] ?? '', ...(env['PATH'] ?? '').split(path.delimiter)]
     .flatMap((one) => (path.isAbsolute(one) && existsSync(one) ? realpathSync(one) : []))
     .concat(topFolders.flatMap(([one, real]) => (/^\/(?:usr|etc|opt|var|tmp|home)$/.test(one) ? real : [])));
   const mountPoints = readFileSync('/proc/self/mounts', 'utf8')
@@ -31,7 +35,7 @@ export function hostFactsOf({ folder, env }: HostApp, image: string): HostFacts 
     .filter((one) => one !== '' && !SYSTEM_FOLDER.test(one) && !SEPARATOR.test(one) && isFolder(one));
   return {
     image,
-    node: process.execPath,
+    node,
     user: `${process.getuid?.()}:${process.getgid?.()}`,
     topFolders: Object.fromEntries(topFolders),
     fileSystems: [...new Set(['/', ...mountPoints.filter((point) => needed.some((one) => isWithin(one, point)))])],

@@ -18,7 +18,10 @@ const run = promisify(execFile);
 /** The uid that nodes run as. */
 const NODE_USER = 10_001;
 /** Version of the image's file layout. Increment it when `layout()` changes, to invalidate existing base images. */
-const LAYOUT = '1';
+const LAYOUT = '2';
+const NODE = 'usr/local/bin/node';
+/** A second name of the image's Node, for containers in which the host's /usr hides the first. */
+export const UNHIDDEN_NODE = '/orrery/node';
 const CERTIFICATES = ['/etc/ssl/certs/ca-certificates.crt', '/etc/pki/tls/certs/ca-bundle.crt', '/etc/ssl/cert.pem'];
 const BUSYBOX = ['/bin/busybox', '/usr/bin/busybox', '/bin/busybox.static'];
 const APPLETS = 'sh ls cat ps top ip ping wget nslookup hostname env id df du grep head tail sleep kill netstat'.split(
@@ -53,7 +56,7 @@ export async function planOfflineBase(options: {
 }): Promise<OfflineBase | string> {
   const { nodeBinary } = options;
   if (process.platform !== 'linux') return `this machine runs ${process.platform}, not Linux`;
-  const sources = new Map([['usr/local/bin/node', nodeBinary]]);
+  const sources = new Map([[NODE, nodeBinary]]);
   try {
     const libraries = await neededLibraries(nodeBinary);
     for (const [target, library] of placeLibraries(libraries)) sources.set(target, await realpath(library));
@@ -151,6 +154,8 @@ function layout(sources: Map<string, string>, hasShell: boolean): TarEntry[] {
       mode: target.startsWith('etc/') ? 0o644 : 0o755,
       source,
     })),
+    { kind: 'folder', path: 'orrery', mode: 0o755 },
+    { kind: 'hard-link', path: UNHIDDEN_NODE.slice(1), mode: 0o755, to: NODE },
     ...(hasShell ? APPLETS : []).map((applet) => ({
       kind: 'link' as const,
       path: `bin/${applet}`,

@@ -8,7 +8,7 @@ import type { Pack } from 'tar-stream';
 
 export type TarEntry = { path: string; mode: number; owner?: number } & (
   | { kind: 'folder' }
-  | { kind: 'link'; to: string }
+  | { kind: 'link' | 'hard-link'; to: string }
   | { kind: 'text'; text: string | Buffer }
   | { kind: 'file'; source: string }
 );
@@ -46,6 +46,9 @@ async function writeAll(archive: Pack, entries: readonly TarEntry[], onBytes: (b
         break;
       case 'link':
         archive.entry({ ...header, type: 'symlink', linkname: entry.to });
+        break;
+      case 'hard-link':
+        archive.entry({ ...header, type: 'link', linkname: entry.to });
         break;
       case 'text':
         archive.entry(header, entry.text);

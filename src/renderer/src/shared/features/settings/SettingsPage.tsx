@@ -174,6 +174,10 @@ function Updates() {
   const check = async (): Promise<void> => {
     setState((await callPanel('updates.check', undefined)) ?? null);
   };
+  const skip = (skipped: string): void => {
+    writeUpdateSetting('skipped', skipped);
+    setState(null);
+  };
   return (
     <Section
       title={t('updates.title')}
@@ -200,7 +204,7 @@ function Updates() {
             writeUpdateSetting('line', checked ? minorVersion : null);
           }}
         />
-        {state && <UpdateResult state={state} onSkip={(skipped) => writeUpdateSetting('skipped', skipped)} />}
+        {state && <UpdateResult state={state} onSkip={skip} />}
       </div>
     </Section>
   );
@@ -213,12 +217,18 @@ function UpdateResult({
   state: UpdateState;
   onSkip(version: string): void;
 }) {
+  const [isDownloading, setDownloading] = useState(false);
+  const install = async (): Promise<void> => {
+    setDownloading(true);
+    await callPanel('updates.install', undefined);
+    setDownloading(false);
+  };
   if (!possible) return <p className="dim">{t('updates.impossible')}</p>;
   if (available === null) return <p>{t('updates.none')}</p>;
   return (
     <Group gap="sm">
       <span>{t('updates.available', { version: available })}</span>
-      <Button variant="filled" onClick={() => fireAndForget(callPanel('updates.install', undefined))}>
+      <Button variant="filled" loading={isDownloading} onClick={() => fireAndForget(install())}>
         {t('updates.install')}
       </Button>
       <Button onClick={() => onSkip(available)}>{t('updates.skip')}</Button>
