@@ -22,7 +22,8 @@ export type Secret = { name: string; what: string; value: string };
 /** A server may remember these, and ignore the request when the script runs again. */
 const IDENTITY_HEADER = /idempoten|request-id|delivery/i;
 /** These only describe a browser, or would make the response unreadable. */
-const NEEDLESS_HEADER = /^(?:user-agent|accept-encoding|referer|sec-.*|priority|cookie)$/i;
+const NEEDLESS_HEADER =
+  /^(?:user-agent|accept-encoding|referer|sec-.*|priority|dnt|upgrade-insecure-requests|cookie)$/i;
 
 export const urlVariableOf = ({ captured }: Noted): string => variableName('URL', `${captured.node}_${captured.port}`);
 

@@ -1,7 +1,8 @@
 /** Waits until a project can be observed. */
 import { setTimeout as delay } from 'node:timers/promises';
-import { OrreryError } from '#protocol/errors.ts';
+import { OrreryError, toOrreryError } from '#protocol/errors.ts';
 import type { Client } from '#contract/contract.ts';
+import { errorLine, plainLines } from '#core/shared/services/tool-output.ts';
 import { hasFinished, isDown, type NodeSnapshot } from '#core/shared/state/cluster-snapshot.ts';
 
 /** Services need time to start and connect, especially on a busy machine. */
@@ -9,11 +10,35 @@ const READY_TIMEOUT_MS = 120_000;
 /** How long to keep watching a restarted container, in case it crashes again on startup. */
 const CRASH_WINDOW_MS = 10_000;
 const POLL_MS = 250;
+const LOG_LINES = 40;
 
 function problemOf({ node, state, measuring, tombstone }: NodeSnapshot): string[] {
   if (tombstone !== null && state === 'dead') return [`${node} ended with exit code ${tombstone.exitCode}`];
   if (state !== 'ready') return [`${node} is ${state}`];
   return measuring === undefined ? [`${node} is not observed yet`] : [];
+}
+
+/** Each problem, with the last error in the log of a service that has exited. */
+async function unwell(client: Client, nodes: readonly NodeSnapshot[], signal: AbortSignal): Promise<OrreryError> {
+  const explain = async (node: NodeSnapshot): Promise<string[]> => {
+    if (!isDown(node)) return problemOf(node);
+    const log = client.stream('nodes.logs', { node: node.node, tailLines: LOG_LINES, follow: false }, signal);
+    const lines = await Array.fromAsync(log, ({ text }) => text).catch(() => []);
+    const said = errorLine(plainLines(lines.join('\n')));
+    return problemOf(node).map((problem) => (said === null ? problem : `${problem}, after “${said}”`));
+  };
+  return new OrreryError('project-unwell', { reason: (await Promise.all(nodes.map(explain))).flat().join(', ') });
+}
+
+/** A service that has crashed publishes no port, so a request to it looks like a mistake. Returns the crash instead. */
+export async function crashBehind(error: unknown, client: Client, signal: AbortSignal): Promise<unknown> {
+  const { code, message } = toOrreryError(error);
+  if (code !== 'bad-usage') return error;
+  const { nodes } = await client.call('cluster.picture', undefined, { signal });
+  const crashed = nodes.filter(
+    (node) => isDown(node) && !hasFinished(node) && message.includes(node.service?.service || node.node),
+  );
+  return crashed.length === 0 ? error : unwell(client, crashed, signal);
 }
 
 /**
@@ -35,8 +60,7 @@ export async function awaitReady(client: Client, signal: AbortSignal): Promise<v
       restartedMs = Date.now();
     }
     if (restartedMs !== null && Date.now() - restartedMs <= CRASH_WINDOW_MS) continue;
-    if (problems.length > 0 && (onlyExitsRemain || Date.now() > deadlineMs))
-      throw new OrreryError('project-unwell', { reason: problems.join(', ') });
+    if (problems.length > 0 && (onlyExitsRemain || Date.now() > deadlineMs)) throw await unwell(client, nodes, signal);
     if (problems.length > 0) continue;
     const failures = nodes.flatMap(({ node, measuring }) =>
       measuring?.state === 'off' ? `${node} (${measuring.reason})` : [],

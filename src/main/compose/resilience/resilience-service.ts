@@ -21,6 +21,7 @@ import { OutsideDeclined } from '../outside/visit.ts';
 import { logTextsOf } from '#core/compose/resilience/result/log-texts.ts';
 import { checkInPlace } from './in-place.ts';
 import type { LearnedWorkload } from './learning-service.ts';
+import { crashBehind } from './await-ready.ts';
 import { RecordingFile } from './recording-file.ts';
 import { runResilience, type ResilienceOptions } from './run-resilience.ts';
 import { SavedRuns } from './saved-runs.ts';
@@ -190,7 +191,8 @@ export class ResilienceService {
       }
     } catch (error) {
       const isStopped = signal.aborted || error instanceof OutsideDeclined;
-      ending = { ...ending, failure: isStopped ? null : toOrreryError(error, 'the panel').toBody() };
+      const cause = isStopped ? null : await crashBehind(error, client, signal).catch(() => error);
+      ending = { ...ending, failure: isStopped ? null : toOrreryError(cause, 'the panel').toBody() };
     }
     run.outputs = logTextsOf(logTexts, ending.report ?? previous, run.report);
     client.close();

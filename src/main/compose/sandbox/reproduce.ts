@@ -34,9 +34,9 @@ type Draft = { script: string; env: NodeJS.ProcessEnv };
 const SUBJECTS_MAX = 3;
 const [SETTLE_MS_MIN, SETTLE_MS_MAX] = [500, 10_000];
 const SCRIPT_MS_MAX = 300_000;
-/** An image may keep the client off its PATH. */
+/** An image may keep the client off its PATH. `find` fails for a folder that it may not read, even if it finds it. */
 const FIND_PSQL =
-  'command -v psql >/dev/null && echo psql || find / -path /proc -prune -o -name psql -type f -print -quit';
+  'command -v psql >/dev/null && echo psql || find / -path /proc -prune -o -name psql -type f -print -quit 2>/dev/null; true';
 
 /** `output` is its last line. */
 function runShell(script: string, env: NodeJS.ProcessEnv, signal: AbortSignal) {
@@ -76,8 +76,9 @@ function* draftsOf(
   site: Site,
   said: { summary: string[]; psql: string },
 ): Generator<Draft> {
-  const start = writes[subject.start]?.template;
-  const sent = subject.sent.flatMap((write) => writes[write]?.template?.noted ?? []);
+  const stepOf = (write: number) => writes[write]?.template ?? writes[write]?.named;
+  const start = stepOf(subject.start);
+  const sent = subject.sent.flatMap((write) => stepOf(write)?.noted ?? []);
   if (!start || sent.length < subject.sent.length || !sent.every(isPlainText)) return;
   const { history, noted } = start;
   const apart = (steps: Steps): Steps[] =>

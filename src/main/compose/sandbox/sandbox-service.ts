@@ -203,8 +203,8 @@ export class SandboxService {
     await stores.files.call('settle', {});
     const services = new Services({ session, gates, client, signal });
     const storingReads = requests.flatMap((one) => (one.isWrite && one.label.startsWith('GET ') ? one.label : []));
-    const named = await namedWrites(options, sandbox.writes, journey);
-    const writes = [...writesOf(journey, sandbox.writes, storingReads), ...named];
+    const learned = writesOf(journey, sandbox.writes, storingReads);
+    const writes = [...learned, ...(await namedWrites(options, sandbox.writes, journey, learned))];
     const lastState = await journey.end();
     const isNew = ({ label }: LearnedWrite): boolean => writes.every((one) => one.label !== label);
     const rivals = possibleRivalsIn(journey, sandbox.writes).filter(isNew);

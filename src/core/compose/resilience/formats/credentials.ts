@@ -9,7 +9,7 @@ export type Hide = (what: string, value: string, isGuess?: boolean) => string;
 const SECRET_NAME =
   /pass(?!enger)|pwd|secret|token|auth(?!ors?(?![a-z]))|session|credential|signature|[cx]srf|nonce|jwt|(?:api|access|private).?key|(?<![a-z])(?:key|sig|sid|pin|otp|pw|cv[cv])(?![a-z])/i;
 const HARMLESS_HEADER =
-  /^(?:content-(?:type|length)|accept(?:-\w+)?|host|origin|user-agent|connection|cache-control|pragma|priority|prefer|dnt|x-requested-with|sec-(?:ch|fetch)-[\w-]+)$/i;
+  /^(?:content-(?:type|length)|accept(?:-\w+)?|host|origin|user-agent|connection|cache-control|pragma|priority|prefer|dnt|upgrade-insecure-requests|x-requested-with|sec-(?:ch|fetch)-[\w-]+)$/i;
 /** A field of JSON, of a query or of a form: what precedes its value, its name, and the value. */
 const FIELDS = [/("([^"]{1,80})"\s*:\s*")((?:[^"\\]|\\.)*)/g, /((?:^|[?&])([\w.[\]%-]{1,80})=)([^&]*)/g];
 /** What looks generated may be a key, wherever it stands. */

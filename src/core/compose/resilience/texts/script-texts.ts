@@ -14,9 +14,9 @@ export const scriptTexts: Record<ResilienceMessage['text'], Text> = {
     'un script solo puede hacer fallar o retener una sentencia que cambia filas en PostgreSQL, y ningún fallo así lo ha mostrado',
   ],
   'resilience.script.no-steps': [
-    'its requests were not learned, are too many, or have a large or binary body',
-    'ses requêtes n’ont pas été apprises, sont trop nombreuses, ou ont un corps volumineux ou binaire',
-    'sus peticiones no se aprendieron, son demasiadas o tienen un cuerpo grande o binario',
+    'its requests are too many, or have a large or binary body',
+    'ses requêtes sont trop nombreuses, ou ont un corps volumineux ou binaire',
+    'sus peticiones son demasiadas o tienen un cuerpo grande o binario',
   ],
   'resilience.script.no-shell': [
     'sh is not installed. On Windows, Git has one',

@@ -56,6 +56,8 @@ export type LearnedWrite = Pick<
   alsoNormal?: HttpResponse[];
   /** Null unless it was learned. It has placeholders for the ids that earlier writes supplied. */
   template: (ChainStep & { history: History }) | null;
+  /** What a script sends for a request that the user has named, with the others that they have named. */
+  named?: { noted: Noted; history: History };
   /** What to send if the request cannot be repeated as it is, in the order in which to try them. */
   freshCopies(): IterableIterator<FreshCopy, void>;
   /** The reads that may show its change. */

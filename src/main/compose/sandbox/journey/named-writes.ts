@@ -1,30 +1,62 @@
 /** The writes that the user names with `--request`, which a sandbox tests beside the learned ones. */
+import { HOST } from '#core/compose/resilience/edge.ts';
 import { message } from '#core/compose/resilience/message.ts';
 import { markOf } from '#core/compose/resilience/recording/marks.ts';
+import type { HttpResponse } from '#core/compose/resilience/recording/response-classifier.ts';
+import type { Captured, Noted } from '#core/compose/workload/learned-requests.ts';
 import { isMarked, isWrite, withMark } from '#core/compose/workload/marked-request.ts';
+import { toByteString } from '#core/compose/workload/shell-words.ts';
+import { splitAddress } from '#core/shared/input/request-spec.ts';
 import { matchesWrite } from '#core/compose/workload/write-pattern.ts';
 import { ProjectRequest } from '../../resilience/project-request.ts';
 import type { ResilienceOptions } from '../../resilience/run-resilience.ts';
 import { readRequestsOf } from '../../resilience/synthetic-traffic.ts';
-import type { Journey } from './journey.ts';
-import type { LearnedWrite } from './learned-writes.ts';
+import type { Journey, Step } from './journey.ts';
+import { contentOf, type LearnedWrite } from './learned-writes.ts';
 
 function isNamed(pattern: string, label: string): boolean {
   const [, method = '', host = '', target = ''] = /^(\S+) ([^/]*)(.*)$/.exec(label) ?? [];
   return matchesWrite(pattern, { method, hosts: [host], target, names: [] });
 }
 
-/** Sends each once, in the given order, so that one can prepare the next. `allPatterns` narrow the choice. */
+const isSameRequest = (a: Captured, b: Captured): boolean =>
+  a.method === b.method && a.port === b.port && contentOf(a) === contentOf(b);
+
+/** The exchange as a capture would have it. `order` stands for its time. */
+function capturedOf({ spec, target }: ProjectRequest, response: HttpResponse, order: number): Captured {
+  const { path, query } = splitAddress(spec.address);
+  return {
+    node: target.service ?? HOST,
+    port: target.port,
+    method: spec.method,
+    target: toByteString((path || '/') + query),
+    headers: Object.entries(spec.headers).map(([name, value]) => [name, toByteString(String(value))]),
+    body: Buffer.from(spec.body ?? '', spec.bodyEncoding ?? 'utf8').toString('latin1'),
+    status: response.status,
+    contentType: String(response.headers['content-type'] ?? ''),
+    location: String(response.headers['location'] ?? ''),
+    response,
+    startUs: order,
+    endUs: order,
+  };
+}
+
+/**
+ * Sends each once, in the given order, so that one can prepare the next. `allPatterns` narrow the choice. A request
+ * that is also among the `learned` ones is not tested again.
+ */
 export async function namedWrites(
   { client, requests, signal }: ResilienceOptions,
   allPatterns: readonly string[],
   journey: Journey,
+  learned: readonly LearnedWrite[],
 ): Promise<LearnedWrite[]> {
   const { nodes } = await client.call('cluster.picture', undefined);
   const writes: LearnedWrite[] = [];
   const named = readRequestsOf(requests, nodes);
-  for (const { spec, target, label } of named.filter((one) => isWrite(one.spec))) {
-    const number = writes.length + 1;
+  const history = new Map<Noted, Pick<Step, 'state' | 'appended' | 'changed'>>();
+  for (const [index, { spec, target, label }] of named.filter((one) => isWrite(one.spec)).entries()) {
+    const number = index + 1;
     const request = new ProjectRequest(withMark(spec, markOf('zqsand', number)), target, nodes);
     const { response, ...step } = await journey.run(JSON.stringify(request.spec), () =>
       request.fetch(request.spec, nodes, { signal }),
@@ -32,9 +64,20 @@ export async function namedWrites(
     const patterns = allPatterns.filter((pattern) => isNamed(pattern, label));
     const isServed = response !== null && response.status < 400;
     const reason = allPatterns.length > 0 && patterns.length === 0 ? 'excluded' : !isServed && 'failed';
+    const noted = isServed
+      ? ({ label, kind: 'write', captured: capturedOf(request, response, number) } as const)
+      : null;
+    if (noted) history.set(noted, step);
+    const isLearned = ({ template, reason: untested }: LearnedWrite): boolean =>
+      noted !== null &&
+      template !== null &&
+      untested === null &&
+      isSameRequest(template.noted.captured, noted.captured);
+    if (learned.some(isLearned)) continue;
     writes.push({
       ...step,
-      label: writes.some((one) => one.label === label) ? `${label} (${number})` : label,
+      ...(noted && { named: { noted, history } }),
+      label: [...learned, ...writes].some((one) => one.label === label) ? `${label} (${number})` : label,
       original: isServed ? { request, response } : null,
       template: null,
       *freshCopies() {

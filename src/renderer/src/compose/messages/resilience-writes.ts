@@ -163,6 +163,26 @@ export const resilienceWrites = {
     'Enregistre un script shell qui le montre sans Orrery, après l’avoir essayé dans le bac à sable',
     'Guarda un script de shell que lo muestra sin Orrery, tras probarlo en el entorno aislado',
   ],
+  'resilience.script-trying': [
+    'Trying scripts in the sandbox, with and without the fault…',
+    'Essai de scripts dans le bac à sable, avec et sans la panne…',
+    'Probando scripts en el entorno aislado, con el fallo y sin él…',
+  ],
+  'resilience.script-shown': [
+    '{name} has shown this in the sandbox.',
+    '{name} l’a montré dans le bac à sable.',
+    '{name} lo ha mostrado en el entorno aislado.',
+  ],
+  'resilience.edit-here': [
+    'Edit the files in {folder}, then press Retest.',
+    'Modifiez les fichiers de {folder}, puis retestez.',
+    'Edite los archivos de {folder} y repita la prueba.',
+  ],
+  'resilience.on-copy.forgets': [
+    'This forgets the writes learned so far.',
+    'Cela oublie les écritures déjà apprises.',
+    'Esto olvida las escrituras ya aprendidas.',
+  ],
   'resilience.no-script': ['No script: {reason}.', 'Pas de script : {reason}.', 'Sin script: {reason}.'],
   'resilience.export-markdown': ['Markdown', 'Markdown', 'Markdown'],
   'resilience.field.rows': ['Rows', 'Lignes', 'Filas'],

@@ -18,11 +18,13 @@ import { followLearning } from './learning-store.ts';
 import { Preflight } from './Preflight.tsx';
 import { followResilience, setSetupOpen, setTab, useProjectState, useResilience } from './resilience-store.ts';
 import { isAboutRequests, translate } from './resilience-view.ts';
+import { splitFindings } from './results-view.ts';
 import { Results } from './Results.tsx';
 import { Running } from './Running.tsx';
 import { describeReported } from '../../shared/messages/describe-error.ts';
 import { RunsTab } from './runs/RunsTab.tsx';
 import { LoginRequest } from './setup/LearnedRequests.tsx';
+import { SETUP_ID } from './setup/retest-setup.ts';
 import { Setup } from './setup/Setup.tsx';
 import styles from './resilience.module.css';
 
@@ -79,12 +81,13 @@ function ProjectTest({ project }: { project: string }) {
   const isSetupOpen = useResilience((resilience) => resilience.isSetupOpen);
   const { checks, warnings, unreached } = useRequestResults();
   const state = useProjectState();
+  const folder = useCluster((snapshot) => snapshot.project?.folder);
   const { progress = null, report = null, failure = null } = state ?? {};
   return (
     <>
       {progress !== null && <Running progress={progress} />}
       {progress === null && report !== null && (
-        <div className="row">
+        <div className="row" id={SETUP_ID}>
           <Button
             aria-expanded={isSetupOpen}
             rightSection={isSetupOpen ? <IconChevronUp size={14} /> : <IconChevronDown size={14} />}
@@ -92,6 +95,9 @@ function ProjectTest({ project }: { project: string }) {
           >
             {t('resilience.new')}
           </Button>
+          {folder && state !== null && splitFindings(state).current.length > 0 && (
+            <span className="dim">{t('resilience.edit-here', { folder })}</span>
+          )}
         </div>
       )}
       <LoginRequest />

@@ -140,6 +140,8 @@ export const setTab = (tab: Resilience['tab']): void => store.setState({ tab });
 
 export const setSetupOpen = (isSetupOpen: boolean): void => store.setState({ isSetupOpen });
 
+export const showsSetup = (): boolean => store.getState().isSetupOpen;
+
 export const setOnCopy = (isOnCopy: boolean): void => store.setState({ isOnCopy });
 
 export const setPasting = (isPasting: boolean): void => store.setState({ isPasting });
@@ -224,20 +226,22 @@ export async function startResilience(checks: Checks, retested: readonly string[
   if (started !== undefined) store.setState({ retested, lacking: [], isSetupOpen: false });
 }
 
-/** Applies the user's edits, and repeats the checks that showed the finding. */
-export async function retest(report: ResilienceReport, finding: Finding): Promise<void> {
+/** Applies the user's edits, and repeats the checks that showed the finding. Without its requests, shows the steps. */
+export async function retest(report: ResilienceReport, finding: Finding, prepareSetup: () => void): Promise<void> {
   const { weaknesses } = finding;
   const writes = finding.writes ?? countedWritesOf(weaknesses);
   // What was found on a copy is never retested on the user's own data without a new choice.
   const needsCopy = writes !== undefined || report.sandbox !== undefined;
   const learned = seenWrites().map(({ label }) => label);
   const pasted = workloadOf(writesIn(requestsText(store.getState())), []).writes;
-  const hasPasted = pasted.length > 0;
   const requests = writes?.requests ?? report.requests?.map(({ request }) => request) ?? [];
-  const isKnown = writes === undefined || hasPasted || requests.every((request) => learned.includes(request));
-  if (needsCopy && !(hasCopy() && isKnown))
-    store.setState({ isOnCopy: true, isSetupOpen: true, lacking: hasPasted ? [] : requests });
-  else if (writes) await startResilience(writeRetestOf(writes, [...learned, ...pasted]), fixKeys(finding));
+  const lacking = requests.filter((request) => !learned.includes(request) && !pasted.includes(request));
+  // The label of a pasted request may be masked. Pasted writes need no learning, so their run opens a copy by itself.
+  const canRun = hasCopy() ? !writes || pasted.length > 0 || lacking.length === 0 : writes && lacking.length === 0;
+  if (needsCopy && !canRun) {
+    prepareSetup();
+    store.setState({ isOnCopy: true, isSetupOpen: true, lacking });
+  } else if (writes) await startResilience(writeRetestOf(writes, [...learned, ...pasted]), fixKeys(finding));
   else if (hasRequests()) await startResilience(retestOf(report, weaknesses), fixKeys(finding));
 }
 

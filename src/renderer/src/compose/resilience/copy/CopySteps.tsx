@@ -22,6 +22,7 @@ type Props = { plan: PlanSentences | null; learning: LearningState; isNext: bool
 
 export function CopyControls({ plan, learning, isNext }: Props) {
   const [isOpen, lacking] = [useHasCopy(), useResilience((resilience) => resilience.lacking)];
+  const hasWrites = useCopy(({ seen }) => seen.length > 0);
   if (plan === null)
     return (
       <span className="row dim" role="status">
@@ -60,6 +61,7 @@ export function CopyControls({ plan, learning, isNext }: Props) {
           >
             {t(isOpen ? 'resilience.on-copy.again' : 'resilience.on-copy.start')}
           </Button>
+          {isOpen && hasWrites && <span className="dim">{t('resilience.on-copy.forgets')}</span>}
         </div>
       ) : (
         <Capturing state={learning}>
@@ -98,7 +100,9 @@ function Choices({ losses }: { losses: readonly string[] }) {
 export function SeenWrites({ seen, pasted }: { seen: readonly SeenWrite[]; pasted: readonly string[] }) {
   const rows = [
     ...seen.map(({ label, changed }) => ({ label, text: changed.join(', ') || '–' })),
-    ...pasted.map((label) => ({ label, text: t('resilience.on-copy.unsent') })),
+    ...pasted
+      .filter((label) => !seen.some((write) => write.label === label))
+      .map((label) => ({ label, text: t('resilience.on-copy.unsent') })),
   ];
   if (rows.length === 0) return <p className="dim">{t('resilience.on-copy.no-writes')}</p>;
   return (

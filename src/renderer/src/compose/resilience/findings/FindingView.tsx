@@ -13,14 +13,16 @@ import { fireAndForget } from '../../../shared/event-handlers.ts';
 import { useCluster } from '../../../shared/stores/cluster-store.ts';
 import { t } from '../../messages/i18n.ts';
 import { Age } from '../Age.tsx';
+import { useHasCopy } from '../copy/copy-store.ts';
 import { Field, Fields } from '../Field.tsx';
-import { retest, useResilience } from '../resilience-store.ts';
+import { useResilience } from '../resilience-store.ts';
 import { translate } from '../resilience-view.ts';
 import { describeChanges, describeRetest, describeWriteRetest, retestKeys } from '../retest.ts';
+import { retestOrShowSetup } from '../setup/retest-setup.ts';
 import { Differences } from '../writes/Differences.tsx';
 import { Evidence, hasEvidence, PlainTable } from './Evidence.tsx';
 import styles from './findings.module.css';
-import { ScriptButton } from './ScriptButton.tsx';
+import { ScriptButton, type ScriptStatus } from './ScriptButton.tsx';
 
 type Subject = { finding: Finding; report: ResilienceReport; state: ResilienceState };
 /** A finding to review, or of an earlier run, has no `number`, and is one line until it is opened. */
@@ -30,6 +32,8 @@ export function FindingView({ finding, report, state, isLive, number, isOpen = f
   const { title, seen, weaknesses, strips, writes } = finding;
   const isBrief = finding.isToReview || isEarlier;
   const [isShown, setShown] = useState(isOpen);
+  const [script, setScript] = useState<ScriptStatus | null>(null);
+  const hasCopy = useHasCopy();
   const check = checksOf(report).find(({ edge, cell }) =>
     weaknesses.some((one) => isOnEdge(one.edge, edge) && one.fault === cell.fault),
   );
@@ -56,17 +60,27 @@ export function FindingView({ finding, report, state, isLive, number, isOpen = f
             {t('resilience.evidence')}
           </Button>
         )}
-        {isLive && writes && !isEarlier && <ScriptButton finding={finding} isBusy={state.progress !== null} />}
+        {isLive && hasCopy && writes && !isEarlier && (
+          <ScriptButton finding={finding} isBusy={state.progress !== null} onStatus={setScript} />
+        )}
         {isLive && (
           <Button
             title={t('resilience.retest-hint')}
-            disabled={state.progress !== null}
-            onClick={() => fireAndForget(retest(report, finding))}
+            disabled={state.progress !== null || script?.tone === 'asked'}
+            onClick={() => {
+              setScript(null);
+              fireAndForget(retestOrShowSetup(report, finding));
+            }}
           >
             {t('resilience.retest')}
           </Button>
         )}
       </header>
+      {script !== null && state.progress === null && (
+        <p role="status" className="dotted" data-tone={script.tone}>
+          {script.text}
+        </p>
+      )}
       {isLive && <RetestStatus {...{ finding, report, state }} />}
       {!isLine && <Facts finding={finding} texts={state.run?.outputs ?? {}} />}
       {isShown && <Evidence weaknesses={weaknesses} />}

@@ -2,33 +2,43 @@
 import { Button } from '@mantine/core';
 import { useState } from 'react';
 import { scriptNameOf, type Finding } from '#core/compose/resilience/result/finding.ts';
-import { callPanel, notify } from '../../../shared/actions.ts';
+import { getClient } from '../../../shared/bridge.ts';
 import { fireAndForget } from '../../../shared/event-handlers.ts';
+import { failureText } from '../../../shared/messages/describe-error.ts';
 import { saveFile } from '../../../shared/save-file.ts';
 import { t } from '../../messages/i18n.ts';
 import { translate } from '../resilience-view.ts';
 
-async function saveScript(finding: Finding): Promise<void> {
-  const result = await callPanel('sandbox.reproduce', { key: finding.key });
-  if (result === undefined) return;
-  if ('script' in result) saveFile(scriptNameOf(finding), new Blob([result.script], { type: 'application/x-sh' }));
-  else
-    notify({
-      color: 'yellow',
-      message: t('resilience.no-script', { reason: translate(result.reason) }),
-      autoClose: 10_000,
-    });
+export type ScriptStatus = { tone: 'asked' | 'ok' | 'retry'; text: string };
+
+async function saveScript(finding: Finding, signal: AbortSignal): Promise<ScriptStatus | null> {
+  try {
+    const result = await getClient().call('sandbox.reproduce', { key: finding.key }, { signal });
+    if ('reason' in result)
+      return { tone: 'retry', text: t('resilience.no-script', { reason: translate(result.reason) }) };
+    const name = scriptNameOf(finding);
+    saveFile(name, new Blob([result.script], { type: 'application/x-sh' }));
+    return { tone: 'ok', text: t('resilience.script-shown', { name }) };
+  } catch (error) {
+    return signal.aborted ? null : { tone: 'retry', text: failureText(error, 'Orrery') };
+  }
 }
 
-export function ScriptButton({ finding, isBusy }: { finding: Finding; isBusy: boolean }) {
-  const [isTrying, setTrying] = useState(false);
-  const save = (): void => {
-    setTrying(true);
-    fireAndForget(saveScript(finding).finally(() => setTrying(false)));
+type Props = { finding: Finding; isBusy: boolean; onStatus(status: ScriptStatus | null): void };
+
+export function ScriptButton({ finding, isBusy, onStatus }: Props) {
+  const [trial, setTrial] = useState<AbortController | null>(null);
+  const save = async (): Promise<void> => {
+    const started = new AbortController();
+    setTrial(started);
+    onStatus({ tone: 'asked', text: t('resilience.script-trying') });
+    onStatus(await saveScript(finding, started.signal));
+    setTrial(null);
   };
+  const onClick = (): void => (trial === null ? fireAndForget(save()) : trial.abort());
   return (
-    <Button variant="subtle" title={t('resilience.script-hint')} disabled={isBusy} loading={isTrying} onClick={save}>
-      {t('resilience.script')}
+    <Button variant="subtle" title={t('resilience.script-hint')} disabled={isBusy} onClick={onClick}>
+      {t(trial === null ? 'resilience.script' : 'action.cancel')}
     </Button>
   );
 }
