@@ -36,6 +36,10 @@ test('a killed master restarts with its tasks, unless it is held down', async ({
     await topology.expectState('master', 'dead');
     await calculator.send('7 * 7');
     await expect(calculator.answer).toContainText('Waiting for the master to start');
+    await window.open('Tasks');
+    await expect(window.page.getByText('master is down, so nothing was sent.').first()).toBeVisible();
+    await window.open('Topology');
+    await topology.select('master');
     await topology.spawn('datanode');
     await window.topology.expectState('datanode-2', 'ready');
     await topology.expectState('master', 'dead');

@@ -21,6 +21,21 @@ test('switching between English, French and Spanish applies at once and persists
     await expect(page.locator('#language'), 'the keyboard stays where it was').toBeFocused();
   }
 
+  await test.step('another open window follows', async () => {
+    const stored = () => page.evaluate(() => localStorage.getItem('orrery.settings') ?? '');
+    const french = await stored();
+    // A frame has the window's storage, and so writes to it as another window does.
+    const write = (value: string) =>
+      page.evaluate((text) => {
+        const frame = document.body.appendChild(document.createElement('iframe'));
+        frame.contentWindow?.localStorage.setItem('orrery.settings', text);
+        frame.remove();
+      }, value);
+    await write(french.replace('"fr"', '"es"'));
+    await expect(page.locator('html')).toHaveAttribute('lang', 'es');
+    await settings.choose('fr');
+  });
+
   await test.step('a browser without stored settings gets the language from the panel', async () => {
     await page.evaluate(() => localStorage.removeItem('orrery.settings'));
     const next = await openWindow(panel);

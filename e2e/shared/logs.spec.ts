@@ -38,3 +38,14 @@ test('a followed log continues after a respawn, and a filter without a match say
   await window.command(`Remove ${node}`);
   await expect(topology.node(node)).toBeHidden();
 });
+
+test('the Logs page keeps the lines of a removed worker', async ({ window }) => {
+  const [node = ''] = await window.topology.spawn('worker');
+  await window.topology.expectState(node, 'ready');
+  await window.open('Logs');
+  const joined = new RegExp(`${node}\\D{0,40}joined the master`);
+  await expect(window.page.getByRole('log')).toContainText(joined);
+  await window.command(`Remove ${node}`);
+  await window.expectRunning();
+  await expect(window.page.getByRole('log')).toContainText(joined);
+});

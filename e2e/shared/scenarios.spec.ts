@@ -3,7 +3,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { readRecording } from '#contract/recording.ts';
-import { expect, test } from '../fixtures.ts';
+import { expect, navigate, test } from '../fixtures.ts';
 import { download } from '../support/download.ts';
 
 const LESSON = `name: A worker goes
@@ -35,7 +35,8 @@ test('the running system is saved as a scenario; a scenario is predicted, run an
   await page.getByRole('button', { name: 'Run', exact: true }).click();
   // A running cluster is not stopped without confirmation.
   const question = page.getByRole('dialog', { name: /^Run “A partition with eventual/ });
-  await expect(question).toContainText('The running cluster (5 nodes) and its load test will be stopped.');
+  await expect(question).toContainText('The running cluster (5 nodes) will be stopped.');
+  await expect(question).not.toContainText('test is stopped');
   await question.getByRole('button', { name: 'Delete its data and run' }).click();
   await expect(page.getByText('You were right: Occasional stale reads')).toBeVisible();
   await expect(page.getByRole('row', { name: /violated: Every read sees the latest write/ })).toContainText(
@@ -44,6 +45,9 @@ test('the running system is saved as a scenario; a scenario is predicted, run an
   await expect(page.getByRole('figure', { name: 'Every read sees the latest write' })).toContainText('violation');
   await expect(page.getByText(/1 of 1 checks decided/)).toBeVisible();
   await expect(page.getByText('These operations are not consistent')).toBeVisible();
+  await navigate(page, () => page.reload());
+  await page.getByRole('button', { name: 'A partition with eventual consistency' }).click();
+  await expect(page.getByText('You were right: Occasional stale reads')).toBeVisible();
 });
 
 test('a teacher opens a lesson, corrects it, opens it again, and shows it to a class', async ({
@@ -55,7 +59,7 @@ test('a teacher opens a lesson, corrects it, opens it again, and shows it to a c
   const { page } = window;
   await window.open('Scenarios');
   mkdirSync(info.outputDir, { recursive: true });
-  const file = path.join(info.outputDir, 'mine.yaml');
+  const file = path.join(info.outputDir, 'mine (1).yaml');
   const open = async (text: string) => {
     writeFileSync(file, text);
     const [chooser] = await Promise.all([
@@ -65,7 +69,7 @@ test('a teacher opens a lesson, corrects it, opens it again, and shows it to a c
     await chooser.setFiles(file);
   };
   await open(LESSON.replace('steps:', 'stepps:'));
-  await expect(page.getByText('mine.yaml:3:1: stepps: is not known here')).toBeVisible();
+  await expect(page.getByText('mine (1).yaml:3:1: stepps: is not known here')).toBeVisible();
   await open(LESSON);
   await page.getByRole('button', { name: 'Present', exact: true }).click();
   const slide = page.getByRole('dialog', { name: 'Present' });
@@ -87,6 +91,8 @@ test('a teacher opens a lesson, corrects it, opens it again, and shows it to a c
   await open(LESSON.replace('for: 4s', 'for: 5s'));
   await expect(timeline).toBeHidden();
   await expect(page.getByText('Its heartbeats are missing.')).toBeHidden();
+  await page.getByRole('button', { name: 'Duplicate and edit' }).click();
+  await expect(page.getByRole('textbox', { name: 'Text' })).toBeEditable();
 });
 
 test('a lesson recorded in the window contains the user’s request', async ({ window }) => {

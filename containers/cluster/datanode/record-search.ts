@@ -29,7 +29,11 @@ function textOf({ value, contentType }: WriteEntry): string {
   );
 }
 
+/** Each word may be anywhere in the key or the value. */
 export function recordMatcher(search: string): (entry: WriteEntry) => boolean {
-  const term = comparable(search);
-  return (entry) => comparable(entry.key).includes(term) || comparable(textOf(entry)).includes(term);
+  const words = comparable(search).split(/\s+/);
+  return (entry) => {
+    const text = comparable(`${entry.key} ${textOf(entry)}`);
+    return words.every((word) => text.includes(word));
+  };
 }

@@ -24,6 +24,7 @@ async function list(query: string): Promise<RecordListResponse> {
 test.each([
   ['sao', ['found/São Paulo']],
   ['zürich', ['found/ZURICH', 'found/escaped', 'found/value']],
+  ['zurich  bahnhof', ['found/value']],
   ['STRASSE', ['found/value']],
   ['ΟΔΌΣ', ['found/greek']],
   ['a/b', ['found/escaped']],

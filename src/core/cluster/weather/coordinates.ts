@@ -7,6 +7,8 @@ const MINUTES = String.raw`(?:(${NUMBER})\s*['′’]\s*(?:(${NUMBER})\s*(?:["�
 /** `O` is west in French and Spanish, but east in German, so it is not read. */
 const ANGLE = String.raw`([-−+]?)(${NUMBER})\s*(?:[°º]\s*${MINUTES})?\s*([NSEW]?)`;
 const PAIR = new RegExp(String.raw`^\(?${ANGLE}(?:\s*[,;/]\s*|\s+|(?<=[NSEW]))${ANGLE}\)?$`, 'i');
+/** As in `N 48.85, E 2.35`. */
+const LETTERS_FIRST = /^([NSEW])\s*(\d[^NSEW]*?)[\s,;/]*([NSEW])\s*(\d[^NSEW]*)$/i;
 /** Either two whole numbers or decimal commas, such as `48,2` and `48,85,2`. */
 const AMBIGUOUS = /^\D*\d+,\d+(?:,-?\d+)?\D*$/;
 
@@ -15,7 +17,7 @@ const AMBIGUOUS = /^\D*\d+,\d+(?:,-?\d+)?\D*$/;
  * ambiguous or not on Earth. Latitude comes first, unless letters say otherwise.
  */
 export function readCoordinates(text: string): Coordinates | 'invalid' | null {
-  const parts = PAIR.exec(text.trim())?.slice(1);
+  const parts = PAIR.exec(text.trim().replace(LETTERS_FIRST, '$2$1 $4$3'))?.slice(1);
   if (parts === undefined) return null;
   const [first, second] = [angleOf(parts.slice(0, 5)), angleOf(parts.slice(5))];
   const isSwapped = first.axis === 'longitude' || second.axis === 'latitude';

@@ -1,6 +1,6 @@
 /** Runs a panel and its web server in this process, for commands such as `up` and `serve`. */
 import { once } from 'node:events';
-import { OrreryError } from '#protocol/errors.ts';
+import { OrreryError, toOrreryError } from '#protocol/errors.ts';
 import type { Client, ClusterOptions, ProgressStep } from '#contract/contract.ts';
 import type { JournalEvent } from '#core/shared/state/journal.ts';
 import { publishPanel } from '../bridge/published-panel.ts';
@@ -11,7 +11,7 @@ import { toExitCode, describeFailure, EXIT, type ExitCode, exitCodeOf } from './
 import { localClient } from './panel-client.ts';
 import type { CommandPorts } from './ports.ts';
 import { lentAddresses } from '../system/lent-ports.ts';
-import { type ClusterUpdate, startAndWait, waitFor } from '../system/wait-for.ts';
+import { type ClusterUpdate, startAndWait, throwIfFailed, waitFor } from '../system/wait-for.ts';
 
 const STEPS: Readonly<Record<ProgressStep, string>> = {
   engine: 'detecting the runtime',
@@ -131,9 +131,23 @@ export async function startCluster(
 
 /** Like `startCluster`, but never rejects: a failure is shown in the window and on stderr, and the panel stays up. */
 export async function tryStartCluster(...args: Parameters<typeof startCluster>): Promise<void> {
-  const [{ stderr }, { signal }] = args;
+  const [{ stderr }, { client, signal }] = args;
   try {
-    await startCluster(...args);
+    await startCluster(...args).catch(async (error: unknown) => {
+      const { code, message } = toOrreryError(error);
+      // After either, a cluster is still on its way: one that survived a crash of Orrery, or a slow one.
+      if (code !== 'cluster-running' && code !== 'not-ready') throw error;
+      stderr(code === 'not-ready' ? `still starting: ${message}\n` : 'continuing with the cluster that is running\n');
+      const { seq } = await client.call('cluster.picture', undefined, { signal });
+      await waitFor(client, { afterSeq: seq, signal }, ({ events, snapshot: { phase } }) => {
+        throwIfFailed(
+          events.filter(({ body }) => body.type !== 'node-not-ready'),
+          () => true,
+        );
+        if (phase === 'stopped') throw new OrreryError('no-cluster');
+        return phase === 'running';
+      });
+    });
     stderr('the cluster is ready\n');
   } catch (error) {
     if (!signal.aborted) stderr(`the cluster did not start: ${describeFailure(error)}\n`);

@@ -10,6 +10,9 @@ import { untilSnapshot } from './stores/cluster-store.ts';
 
 const RETRY_MS = 1_000;
 
+const nullIfDown = (error: unknown): Promise<null> =>
+  toOrreryError(error).code === 'node-down' ? Promise.resolve(null) : Promise.reject(error);
+
 export type RequestState<T> =
   | { state: 'idle' }
   | { state: 'busy' }
@@ -42,9 +45,9 @@ function createForm<Input extends object, Response extends UserRequest>(monitor:
     try {
       while (!signal.aborted) {
         show({ state: 'busy' });
-        const response = await call(store.getState().input);
+        const response = await call(store.getState().input).catch(nullIfDown);
         // `starting` means that the request had no effect, so sending it again is safe.
-        if (response.code !== 'starting') return show({ state: 'answered', response });
+        if (response !== null && response.code !== 'starting') return show({ state: 'answered', response });
         show({ state: 'waiting', monitor });
         await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
         await untilSnapshot(({ monitors }) => monitors[monitor], signal);

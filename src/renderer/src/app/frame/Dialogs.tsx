@@ -10,6 +10,7 @@ import { ClusterStopWarning, OpenProject } from '../../compose/project/OpenProje
 import { onceTabsAreClosed } from '../../compose/resilience/copy/LentPorts.tsx';
 import { useKeepName } from '../../shared/parts/use-keep-name.ts';
 import { fireAndForget } from '../../shared/event-handlers.ts';
+import { useRunningTest } from '../../shared/parts/RunningTest.tsx';
 import { closeDialog, openKeysDialog, useNavigation, type ProjectOffer } from '../../shared/stores/navigation-store.ts';
 import { useHasCluster, useCluster } from '../../shared/stores/cluster-store.ts';
 import { PropertyList } from '../../shared/ui/PropertyList.tsx';
@@ -66,6 +67,7 @@ const DEFAULT_BUTTON = { variant: 'filled', 'data-autofocus': true };
 
 /** Dialog body for closing a project. `before` is the state of the project's containers before Orrery opened it. */
 function CloseProject({ project: { name, before, copy } }: { project: ProjectInfo }) {
+  const isTesting = useRunningTest() !== undefined;
   const choose = (action: Parameters<typeof closeProject>[0]): void => {
     closeDialog();
     onceTabsAreClosed(() => closeProject(action));
@@ -74,7 +76,7 @@ function CloseProject({ project: { name, before, copy } }: { project: ProjectInf
     <>
       <Text size="sm">
         {copy === undefined ? t(`projects.close-text.${before}`) : t('projects.close-text.copy', { name })}{' '}
-        {before !== 'stopped' && t('projects.volumes-stay')}
+        {before !== 'stopped' && t('projects.volumes-stay')} {isTesting && t('projects.stops-test')}
       </Text>
       <Group mt="lg" gap="sm" justify="flex-end">
         <Button onClick={closeDialog}>{t('action.cancel')}</Button>

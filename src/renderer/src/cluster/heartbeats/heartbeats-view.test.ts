@@ -94,6 +94,13 @@ describe('verdicts', () => {
     expect(verdictsIn(events, 10)).toMatchObject([{ verdict: 'suspect', afterExitMs: null }]);
   });
 
+  test('a dead node that joins again is trusted again, and a new one has no row', () => {
+    const joined = told({ type: 'member-joined', node, role: 'worker', incarnation });
+    const dead = told({ type: 'member-dead', node, incarnation, cause: 'engine', phi: 0.3, silentMs: 700 });
+    const found = verdictsIn([at(1, joined), at(2, dead), at(3, joined)], 10);
+    expect(found.map(({ verdict }) => verdict)).toEqual(['trusted', 'dead']);
+  });
+
   test('are listed newest first, with their detection times', () => {
     const found = verdictsIn(
       [

@@ -24,6 +24,7 @@ const RELATED_EXIT_MAX_AGE_MS = 60_000;
 export function verdictsIn(events: readonly JournalEvent[], limit: number): MonitorVerdict[] {
   const suspectSince = new Map<string, number>();
   const exitedAt = new Map<string, number>();
+  const declaredDead = new Set<string>();
   const verdicts: MonitorVerdict[] = [];
   for (const { seq, atMs, body } of events) {
     if (body.type === 'node-exited') exitedAt.set(body.node, body.atMs);
@@ -31,15 +32,17 @@ export function verdictsIn(events: readonly JournalEvent[], limit: number): Moni
     if (body.type === 'node-ready') exitedAt.delete(body.node);
     if (body.type !== 'monitor-event') continue;
     const { event } = body;
-    if (event.type === 'member-trusted') {
-      const since = suspectSince.get(event.node);
+    const isBack = event.type === 'member-joined' && declaredDead.delete(event.node);
+    if (event.type === 'member-trusted' || isBack) {
+      const since = isBack ? undefined : suspectSince.get(event.node);
       suspectSince.delete(event.node);
       const tookMs = since === undefined ? null : atMs - since;
       const emptyFields = { phi: null, threshold: null, afterExitMs: null, cause: null };
       verdicts.push({ seq, atMs, node: event.node, verdict: 'trusted', tookMs, ...emptyFields });
     } else if (event.type === 'member-suspect' || event.type === 'member-dead') {
       const dead = event.type === 'member-dead';
-      if (!dead) suspectSince.set(event.node, atMs);
+      if (dead) declaredDead.add(event.node);
+      else suspectSince.set(event.node, atMs);
       const exit = exitedAt.get(event.node);
       const afterExitMs = exit === undefined ? null : atMs - exit;
       const isExitRelated = afterExitMs !== null && afterExitMs >= 0 && afterExitMs <= RELATED_EXIT_MAX_AGE_MS;

@@ -70,6 +70,7 @@ export const records = {
   'record.write': ['Write', 'Écrire', 'Escribir'],
   'record.content-type': ['Content type', 'Type de contenu', 'Tipo de contenido'],
   'record.from-file': ['Value from a file', 'Valeur depuis un fichier', 'Valor desde un archivo'],
+  'record.drop-file': ['Remove the file', 'Retirer le fichier', 'Quitar el archivo'],
   'record.file': ['{name}, {bytes}', '{name}, {bytes}', '{name}, {bytes}'],
   'record.only-if': [
     'Only if it is still version {version}',

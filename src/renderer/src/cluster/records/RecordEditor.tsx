@@ -40,7 +40,8 @@ export function RecordEditor({ id, draft, onWritten, onCancel }: Props) {
   };
   const openFile = async (file: File): Promise<void> => {
     if (file.size > VALUE_BYTES_MAX) return setProblem(tooLarge(file.size));
-    edit({ file: { name: file.name, base64: base64Of(new Uint8Array(await file.arrayBuffer())) } });
+    const base64 = base64Of(new Uint8Array(await file.arrayBuffer()));
+    edit({ file: { name: file.name, base64 }, contentType: file.type || edited.contentType });
   };
   const cancel = (): void => {
     fireAndForget(discard(id, draft));
@@ -74,6 +75,11 @@ export function RecordEditor({ id, draft, onWritten, onCancel }: Props) {
           {t('record.write')}
         </Button>
         <OpenFile onOpen={(file) => fireAndForget(openFile(file))}>{t('record.from-file')}</OpenFile>
+        {edited.file !== null && edited.file.base64 !== draft.original.file?.base64 && (
+          <Button onClick={() => edit({ file: draft.original.file, contentType: draft.original.contentType })}>
+            {t('record.drop-file')}
+          </Button>
+        )}
         <Button onClick={cancel}>{t('action.cancel')}</Button>
       </div>
       <p className="outcome" role="status" data-tone={shownProblem?.tone}>

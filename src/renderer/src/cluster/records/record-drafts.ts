@@ -1,9 +1,10 @@
-/** Unsaved edits of records. They outlast a change of record or page, and a reload. */
+/** Unsaved edits of records. They outlast a change of record or page, and a reload. Each belongs to its cluster. */
 import { useStore } from 'zustand';
 import { createJSONStorage, persist } from 'zustand/middleware';
 import { createStore } from 'zustand/vanilla';
 import type { RecordContent } from '#contract/inputs.ts';
 import { bytesOf, textOf } from '#core/cluster/records/value-text.ts';
+import { clusterStore, useCluster } from '../../shared/stores/cluster-store.ts';
 
 /** A binary value can be replaced, but not edited. */
 export type DraftContent = {
@@ -19,7 +20,9 @@ export type Draft = { version: number | null; original: DraftContent; edited: Dr
 /** The id of a draft is its record's key, which is never empty. */
 export const NEW_RECORD = '';
 
-type Entry = { id: string; draft: Draft };
+type Entry = { cluster: string | null; id: string; draft: Draft };
+
+const currentCluster = (): string | null => clusterStore.getState().snapshot.cluster;
 
 const store = createStore(
   persist<{ drafts: readonly Entry[] }>(() => ({ drafts: [] }), {
@@ -41,12 +44,13 @@ export function isEdited({ original, edited }: Draft): boolean {
 }
 
 export const getDraft = (id: string): Draft | undefined =>
-  store.getState().drafts.find((entry) => entry.id === id)?.draft;
+  store.getState().drafts.find((entry) => entry.id === id && entry.cluster === currentCluster())?.draft;
 
 /** Null removes the draft. */
 export function setDraft(id: string, draft: Draft | null): void {
-  const others = store.getState().drafts.filter((entry) => entry.id !== id);
-  store.setState({ drafts: draft === null ? others : [...others, { id, draft }] });
+  const cluster = currentCluster();
+  const others = store.getState().drafts.filter((entry) => entry.id !== id || entry.cluster !== cluster);
+  store.setState({ drafts: draft === null ? others : [...others, { cluster, id, draft }] });
 }
 
 /** Ends an edit in which nothing was changed, so that the record is shown as it is now when it is opened again. */
@@ -55,8 +59,13 @@ export function dropUnedited(id: string): void {
   if (draft !== undefined && !isEdited(draft)) setDraft(id, null);
 }
 
-export const useDraft = (id: string): Draft | undefined => useStore(store, () => getDraft(id));
+function useEntries(): Entry[] {
+  const cluster = useCluster((snapshot) => snapshot.cluster);
+  return useStore(store, ({ drafts }) => drafts).filter((entry) => entry.cluster === cluster);
+}
+
+export const useDraft = (id: string): Draft | undefined => useEntries().find((entry) => entry.id === id)?.draft;
 
 export function useUnsavedIds(): string[] {
-  return useStore(store, ({ drafts }) => drafts).flatMap(({ id, draft }) => (isEdited(draft) ? id : []));
+  return useEntries().flatMap(({ id, draft }) => (isEdited(draft) ? id : []));
 }

@@ -115,7 +115,9 @@ function TaskList({ filter, onFilter, chosen, onChoose, onRedrive }: ListProps) 
         <span className="row wide-gap">
           {hasOlder && <Button onClick={() => fireAndForget(older())}>{t('tasks.older')}</Button>}
           <Toggle label={t('tasks.live')} checked={live} onChange={setLive} />
-          <span className="num dim">{t('field.counted', { what: t('page.tasks'), count: tasks.length })}</span>
+          <span className="num dim">
+            {results && t('field.counted', { what: t('page.tasks'), count: tasks.length })}
+          </span>
         </span>
       }
     >

@@ -41,10 +41,15 @@ const dead = (node: string): JournalBody => ({
   event: { type: 'member-dead', node, incarnation: 1, cause: 'engine', phi: 9, silentMs: 1 },
 });
 const loadStarted: JournalBody = { type: 'load-started', run: 'r', name: 'n', by: 'user' };
+const wanted: JournalBody = { type: 'node-wanted', node: 'a', role: 'worker', by: 'user' };
 const pause: FaultSpec = { kind: 'pause', nodes: ['a'], forMs: 1 };
 
 test.each<[TourStep, JournalBody[], JournalBody[]]>([
-  ['spawn', [{ type: 'node-started', node: 'a', atMs: 1 }], [{ type: 'node-ready', node: 'a', tookMs: 1 }]],
+  [
+    'spawn',
+    [wanted, { type: 'node-ready', node: 'headnode', tookMs: 1 }],
+    [wanted, { type: 'node-ready', node: 'a', tookMs: 1 }],
+  ],
   ['load', [], [loadStarted]],
   ['kill', [exited('killed')], [exited('killed'), dead('a')]],
   ['kill', [exited('crashed'), dead('a')], [exited('killed'), dead('a')]],

@@ -21,7 +21,12 @@ const payloadOf = ({ body }: JournalEvent): EventPayload => (body.type === 'moni
 
 /** For each step, finds the journal event that completes it, or returns undefined if there is none yet. */
 const EFFECTS: Record<TourStep, (observed: TourObservation) => JournalEvent | undefined> = {
-  spawn: ({ events }) => events.find(({ body }) => body.type === 'node-ready'),
+  spawn: ({ events }) => {
+    const spawned = events.flatMap(({ body }) =>
+      body.type === 'node-wanted' && body.role === 'worker' ? body.node : [],
+    );
+    return events.find(({ body }) => body.type === 'node-ready' && spawned.includes(body.node));
+  },
   load: ({ events, responses }) =>
     responses < RESPONSES_MIN ? undefined : events.find(({ body }) => body.type === 'load-started'),
   kill: ({ events }) => {

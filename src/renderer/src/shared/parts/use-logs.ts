@@ -5,7 +5,7 @@ import type { LogPush } from '#contract/contract.ts';
 import type { ClusterSnapshot } from '#core/shared/state/cluster-snapshot.ts';
 import { getClient } from '../bridge.ts';
 import { describeFailure } from '../messages/describe-error.ts';
-import { clusterStore, untilSnapshot } from '../stores/cluster-store.ts';
+import { clusterStore, untilSnapshot, useCluster } from '../stores/cluster-store.ts';
 import { useConnection } from '../stores/connection-store.ts';
 import { createFrameBatcher } from '../stores/frame-batcher.ts';
 
@@ -74,30 +74,55 @@ async function followLog(node: string, { onLine, onEnded }: Listener, signal: Ab
   }
 }
 
-/** Follows the logs of `nodes`, a space-separated list. */
+/**
+ * Follows the logs of `nodes`, a space-separated list. The lines of a node that has left the system stay, because they
+ * show how it ended.
+ */
 export function useLogs(nodes: string): Logs {
   const { connected } = useConnection();
-  // `of` records which nodes these lines came from, so that stale lines are not returned after `nodes` changes.
-  const [state, setState] = useState<Logs & { of: string; reader?: AbortController }>({ ...NONE, of: nodes });
+  const run = useCluster((snapshot) => snapshot.run);
+  const [logs, setLogs] = useState(NONE);
+  // After a reconnection the streams start over, and so does the list.
+  const [source, setSource] = useState({ connected, run });
+  if (source.connected !== connected || source.run !== run) {
+    setSource({ connected, run });
+    if (connected) setLogs(NONE);
+  }
+  const [readers] = useState(() => new Map<string, AbortController>());
   useEffect(() => {
-    // After a reconnection the streams start over, and so does the list.
     if (!connected) return undefined;
-    const reader = new AbortController();
-    const update = (next: (previous: Logs) => Logs): void => {
-      if (reader.signal.aborted) return;
-      setState((previous) => ({ ...next(previous.reader === reader ? previous : NONE), of: nodes, reader }));
+    return () => {
+      for (const reader of readers.values()) reader.abort();
+      readers.clear();
     };
-    const add = createFrameBatcher<LogLine>((batch) =>
-      update((logs) => ({ ...logs, lines: withLines(logs.lines, batch) })),
-    );
-    for (const node of nodes.split(' ').filter(Boolean)) {
+  }, [readers, connected, run]);
+  useEffect(() => {
+    if (!connected) return;
+    const followed = nodes.split(' ').filter(Boolean);
+    const without = (node: string): void =>
+      setLogs(({ lines, ended }) => ({
+        lines: lines.filter((line) => line.node !== node),
+        ended: { ...ended, [node]: undefined },
+      }));
+    for (const [node, reader] of readers) {
+      if (followed.includes(node)) continue;
+      reader.abort();
+      readers.delete(node);
+      if (clusterStore.getState().snapshot.nodes.some((other) => other.node === node)) without(node);
+    }
+    for (const node of followed.filter((name) => !readers.has(name))) {
+      const reader = new AbortController();
+      readers.set(node, reader);
+      const update: typeof setLogs = (next) => reader.signal.aborted || setLogs(next);
+      const add = createFrameBatcher<LogLine>((batch) =>
+        update((before) => ({ ...before, lines: withLines(before.lines, batch) })),
+      );
       const listener: Listener = {
         onLine: (line) => add([{ ...line, node, id: (lastId += 1) }]),
-        onEnded: (reason) => update((logs) => ({ ...logs, ended: { ...logs.ended, [node]: reason } })),
+        onEnded: (reason) => update((before) => ({ ...before, ended: { ...before.ended, [node]: reason } })),
       };
       followLog(node, listener, reader.signal).catch(reportError);
     }
-    return () => reader.abort();
-  }, [nodes, connected]);
-  return state.of === nodes ? state : NONE;
+  }, [readers, nodes, connected, run]);
+  return logs;
 }

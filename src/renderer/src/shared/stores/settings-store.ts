@@ -60,6 +60,9 @@ settingsStore.subscribe((settings) => {
   }
 });
 
+// Fires in every other window of this browser or application.
+globalThis.addEventListener?.('storage', ({ key }) => key === KEY && settingsStore.setState(initial()));
+
 export function useSettings(): Settings {
   return useStore(settingsStore);
 }

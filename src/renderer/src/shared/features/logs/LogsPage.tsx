@@ -16,7 +16,8 @@ export function LogsPage() {
   const [chosen, setChosen] = useState<string[]>([]);
   const selected = chosen.filter((node) => allNodes.includes(node));
   const followed = (selected.length > 0 ? selected : allNodes).slice(0, NODES_MAX);
-  const { lines, ended } = useLogs(followed.join(' '));
+  const { lines: all, ended } = useLogs(followed.join(' '));
+  const lines = selected.length === 0 ? all : all.filter(({ node }) => chosen.includes(node));
   // `ended` holds each closed stream's error message, or '' after a normal end.
   const streamError = Object.values(ended).find(Boolean);
   return (

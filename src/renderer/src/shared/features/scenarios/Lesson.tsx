@@ -32,6 +32,7 @@ import {
   setFolder,
   showAnswer,
   startScenario,
+  usePredicted,
   useRunOf,
   useScenarios,
   vote,
@@ -102,7 +103,7 @@ function Question({ id, lesson }: { id: string; lesson: LessonOf }) {
  */
 function Answer({ id, lesson }: { id: string; lesson: LessonOf | null }) {
   const { language } = useSettings();
-  const prediction = useScenarios(({ predictions }) => predictions[id] ?? null);
+  const prediction = usePredicted(id);
   const { how, result, isAnswered } = useRunOf(id);
   if (how === 'none') return null;
   if (lesson === null) return result === null ? null : <Findings result={result} template={undefined} />;
@@ -188,8 +189,8 @@ function SaveResult({ shown }: { shown: ShownScenario }) {
 /** Returns a function that renders a student's sheet for the last run as HTML: `page` to save, `body` to print. */
 function useSheet({ id, scenario }: ShownScenario): (student: string) => { page: string; body: string } {
   const { language } = useSettings();
-  const prediction = useScenarios(({ predictions }) => predictions[id] ?? null);
-  const { result } = useRunOf(id);
+  const prediction = usePredicted(id);
+  const { result, isAnswered } = useRunOf(id);
   return (student) => {
     const texts = scenario?.lesson ? lessonTextIn(scenario.lesson, language) : null;
     const predicted = prediction === null ? null : (texts?.choices[prediction - 1] ?? null);
@@ -200,7 +201,7 @@ function useSheet({ id, scenario }: ShownScenario): (student: string) => { page:
       question: texts?.predict ?? null,
       facts: predicted === null ? [] : [[t('scenario.predicted'), predicted]],
       findings: result === null ? [] : [...findingsOf(result, texts?.result), describeCoverage(result.coverage, t)],
-      explanation: texts?.explain ?? null,
+      explanation: isAnswered ? (texts?.explain ?? null) : null,
       head: [t('scenario.expected'), t('scenario.found'), t('scenario.verdict-column')],
       rows: (result?.judged ?? []).map((item) => [
         describeExpected(item.expected),

@@ -8,6 +8,7 @@ import type { Reach } from '#core/shared/scenario/reach.ts';
 import { SCENARIO_BYTES_MAX } from '#core/shared/scenario/read-scenario.ts';
 import { lengthMs } from '#core/shared/scenario/schedule.ts';
 import { formatElapsed } from '#core/shared/format.ts';
+import { useRunningTest } from '../../parts/RunningTest.tsx';
 import { pathOf } from '../../bridge.ts';
 import { t } from '../../messages/i18n.ts';
 import { OpenFile } from '../../parts/buttons.tsx';
@@ -238,6 +239,7 @@ function ConsentForm({ reach }: { reach: Reach }) {
 /** Lists what the scenario will start, contact and close. */
 function ScenarioEffects({ reach }: { reach: Reach }) {
   const current = useCluster((snapshot) => snapshot);
+  const isTesting = useRunningTest() !== undefined;
   const isRunning = current.phase !== 'none' && current.phase !== 'stopped';
   return (
     <ul className="bullets">
@@ -255,6 +257,7 @@ function ScenarioEffects({ reach }: { reach: Reach }) {
       {current.project === null && isRunning && (
         <li>{t('scenario.closes-cluster', { nodes: current.nodes.length })}</li>
       )}
+      {isRunning && isTesting && <li>{t('projects.stops-test')}</li>}
     </ul>
   );
 }

@@ -18,6 +18,8 @@ import {
   type ShownScenario,
 } from './scenarios-store.ts';
 
+const STEM_LENGTH_MAX = 90;
+
 let lastTurn: Promise<unknown> = Promise.resolve();
 
 /** Each save names the text of the one before it, and a list must not be older than a save. */
@@ -126,7 +128,13 @@ export async function remove(shown: ShownScenario): Promise<void> {
 }
 
 /** Finds an unused ID, also among the scenarios that another window has just saved. */
-async function freeId(stem: string): Promise<string> {
+async function freeId(name: string): Promise<string> {
+  // An opened file may have any name, such as `Lesson (1)`, and an ID may not.
+  const stem =
+    name
+      .match(/[\p{L}\p{N}][\p{L}\p{N}._-]*/gu)
+      ?.join(' ')
+      .slice(0, STEM_LENGTH_MAX) ?? 'scenario';
   const stored = await getClient().call('scenarios.list', undefined);
   const taken = new Set([...stored, ...scenariosStore.getState().listed].map(({ id }) => id));
   for (let number = 1; ; number += 1) {

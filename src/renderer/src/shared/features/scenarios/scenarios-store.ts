@@ -1,6 +1,7 @@
 /** State of the Scenarios page: the available scenarios, and the current or last run. */
 import { useStore } from 'zustand';
-import { createStore } from 'zustand/vanilla';
+import { createJSONStorage, persist } from 'zustand/middleware';
+import { createStore, type StoreApi } from 'zustand/vanilla';
 import { toOrreryError } from '#protocol/errors.ts';
 import type { KeptScenario, ScenarioStart, ScenarioState } from '#contract/scenarios-schema.ts';
 import { needsConsent, scenarioTargetsOf, type Reach } from '#core/shared/scenario/reach.ts';
@@ -36,6 +37,8 @@ type Scenarios = {
   chosen: string | null;
   /** The choice that the user predicted for each lesson's question (1-based), by scenario ID. */
   predictions: Readonly<Record<string, number>>;
+  /** Set for a prediction that was made after the scenario's last run, and so is none for that run. */
+  predictedLate: Readonly<Record<string, boolean>>;
   /** Class votes per choice, by scenario ID. */
   votes: Readonly<Record<string, readonly number[]>>;
   /** The folder of each scenario file, by scenario ID. The user types it, because browsers do not reveal file paths. */
@@ -50,10 +53,11 @@ type Scenarios = {
   state: ScenarioState | null;
 };
 
-export const scenariosStore = createStore<Scenarios>(() => ({
+const INITIAL: Scenarios = {
   listed: [],
   chosen: null,
   predictions: {},
+  predictedLate: {},
   votes: {},
   folders: {},
   answered: new Set(),
@@ -61,7 +65,16 @@ export const scenariosStore = createStore<Scenarios>(() => ({
   isPresenting: false,
   awaitingConsent: null,
   state: null,
-}));
+};
+
+/** What the user has entered outlasts a reload, as the run's result does. */
+export const scenariosStore: StoreApi<Scenarios> = createStore(
+  persist<Scenarios, [], [], Partial<Scenarios>>(() => INITIAL, {
+    name: 'orrery.scenarios',
+    storage: createJSONStorage(() => sessionStorage),
+    partialize: ({ predictions, predictedLate, votes, folders }) => ({ predictions, predictedLate, votes, folders }),
+  }),
+);
 export const useScenarios = <T>(select: (state: Scenarios) => T): T => useStore(scenariosStore, select);
 
 export const nameIn = ({ lesson, name }: Scenario, language: 'en' | 'fr' | 'es'): string =>
@@ -182,8 +195,15 @@ export function show(shown: ShownScenario, isEditing = false): void {
 }
 
 export function predict(id: string, choice: number): void {
-  scenariosStore.setState(({ predictions }) => ({ predictions: { ...predictions, [id]: choice } }));
+  scenariosStore.setState(({ predictions, predictedLate, state }) => ({
+    predictions: { ...predictions, [id]: choice },
+    predictedLate: { ...predictedLate, [id]: state?.file === id && state.phase === 'over' },
+  }));
 }
+
+/** The prediction with which the last run was made. */
+export const usePredicted = (id: string): number | null =>
+  useScenarios(({ predictions, predictedLate }) => (predictedLate[id] ? null : (predictions[id] ?? null)));
 
 /** Adds or removes one vote for a choice. */
 export function vote(id: string, choice: number, by: 1 | -1): void {
@@ -257,6 +277,7 @@ async function start(shown: ShownScenario, consent: Consent): Promise<void> {
   const scenarioPath = shown.path ?? pathIn(folderOf(shown), id);
   const started = await callPanel('scenarios.start', { file: id, path: scenarioPath, text, ...consent });
   if (started === undefined) return;
+  scenariosStore.setState(({ predictedLate }) => ({ predictedLate: { ...predictedLate, [id]: false } }));
   hideAnswer(id);
   choose(id);
 }
