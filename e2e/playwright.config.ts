@@ -4,6 +4,8 @@ import { ENGINE, type HostKind } from './support/hosts.ts';
 
 /** Tests of the Electron stub itself. */
 const STAND_IN = 'stand-in*.spec.ts';
+/** Tests of a package; they start it themselves. */
+const INSTALLED = 'packaging/*.spec.ts';
 const DESKTOP = 'desktop.spec.ts';
 /** Writes the screenshots of the guide, on request. */
 const SCREENSHOTS = process.env['ORRERY_WRITE_SCREENSHOT'] ? [] : ['screenshot.spec.ts'];
@@ -49,7 +51,7 @@ export default defineConfig<object, { hostKind: HostKind }>({
     screenshot: 'only-on-failure',
   },
   projects: [
-    { name: 'web', testMatch: '*.spec.ts', testIgnore: [STAND_IN, DESKTOP, ...SHELL, ...SCREENSHOTS] },
+    { name: 'web', testMatch: '*.spec.ts', testIgnore: [STAND_IN, INSTALLED, DESKTOP, ...SHELL, ...SCREENSHOTS] },
     {
       name: 'electron-stub',
       testMatch: [STAND_IN, DESKTOP, ...SHELL],
@@ -59,8 +61,9 @@ export default defineConfig<object, { hostKind: HostKind }>({
     {
       name: 'electron',
       testMatch: '*.spec.ts',
-      testIgnore: [STAND_IN, ...IN_A_BROWSER, ...SCREENSHOTS],
+      testIgnore: [STAND_IN, INSTALLED, ...IN_A_BROWSER, ...SCREENSHOTS],
       use: { hostKind: 'electron' },
     },
+    { name: 'installed', testMatch: process.env['ORRERY_INSTALLED'] ? 'installed.spec.ts' : INSTALLED },
   ],
 });

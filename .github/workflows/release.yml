@@ -1,4 +1,4 @@
-# Builds and uploads the packages, then installs and starts each one. For a tag, drafts a release once all tests pass.
+# Builds and uploads the packages, then installs each one and clicks through it. For a tag, drafts a release once all tests pass.
 # Packages are signed when the repository has the secrets.
 name: release
 
@@ -97,9 +97,13 @@ jobs:
           sudo apt-get update -qq
           sudo apt-get install -y -qq ./dist/orrery-*.deb xvfb xauth fuse3
           xvfb-run --auto-servernum npm run test:smoke -- --app "$(command -v orrery)"
+          ORRERY_INSTALLED=/opt/Orrery/orrery xvfb-run --auto-servernum npm run test:installed
       - name: Start the AppImage
         if: runner.os == 'Linux'
-        run: xvfb-run --auto-servernum npm run test:smoke -- --app "$(realpath dist/orrery-*.AppImage)"
+        run: |
+          image=$(realpath dist/orrery-*.AppImage)
+          xvfb-run --auto-servernum npm run test:smoke -- --app "$image"
+          ORRERY_INSTALLED=$image xvfb-run --auto-servernum npm run test:installed
       - name: Install the .deb in clean containers
         if: runner.os == 'Linux'
         run: |
@@ -116,6 +120,10 @@ jobs:
           # A new terminal would read the PATH that the installer wrote.
           $env:Path += ';' + [Environment]::GetEnvironmentVariable('Path', 'User')
           npm.cmd run test:smoke -- --app (Get-Command orrery.cmd).Source
+          if ($LASTEXITCODE -ne 0) { exit $LASTEXITCODE }
+          $env:ORRERY_INSTALLED = Join-Path (Split-Path (Split-Path (Get-Command orrery.cmd).Source)) orrery.exe
+          $env:ORRERY_JOURNEY_ENGINE = 'process'
+          npm.cmd run test:installed
       - name: Install and start the .dmg
         if: runner.os == 'macOS'
         run: |
@@ -123,6 +131,7 @@ jobs:
           ditto "$RUNNER_TEMP/dmg/orrery.app" /Applications/orrery.app
           hdiutil detach "$RUNNER_TEMP/dmg"
           npm run test:smoke -- --app /Applications/orrery.app/Contents/MacOS/orrery
+          ORRERY_INSTALLED=/Applications/orrery.app/Contents/MacOS/orrery ORRERY_JOURNEY_ENGINE=process npm run test:installed
 
   # The npm package and the bill of materials.
   tarball:

@@ -1,26 +1,13 @@
 /** A user's function in the window, from the drop to the saved results. */
 import { readFileSync, writeFileSync } from 'node:fs';
-import type { Page } from '@playwright/test';
 import { expect, navigate, test } from '../fixtures.ts';
+import { drop } from '../support/drop.ts';
 
 const SOURCE = (fallback: string) => `export default ({ city, people, area }) => {
   if (area === '0') ${fallback};
   return { city, density: people / area };
 };`;
 const TABLE = 'city;people;area\nLyon;500;50\n<b>Atlantis</b>;1;0\nOslo;700;350\n';
-
-/** A file that the page has made has no path, so this takes the browser's way on the desktop too. */
-async function drop(page: Page, name: string, text: string): Promise<void> {
-  const dataTransfer = await page.evaluateHandle(
-    (file) => {
-      const transfer = new DataTransfer();
-      transfer.items.add(new File([file.text], file.name));
-      return transfer;
-    },
-    { name, text },
-  );
-  await page.dispatchEvent('body', 'drop', { dataTransfer });
-}
 
 test('a dropped function runs over a dropped table, and a fix reruns only its failure @gate @docker', async ({
   window,

@@ -15,12 +15,13 @@ const folders = new Map<string, string>();
 const profile = mkdtempSync(path.join(os.tmpdir(), 'electron-stub-'));
 
 class AppImitation extends EventEmitter {
-  isPackaged = false;
+  isPackaged = process.resourcesPath !== undefined;
   name = 'Orrery';
   commandLine = imitate<Electron.CommandLine>('commandLine', {
     appendSwitch: (name: string, value = '') => void switches.push(value === '' ? `--${name}` : `--${name}=${value}`),
   });
   #folder = '';
+  #version = '';
   #ready = false;
   #quitting = false;
   #lock: string | null = null;
@@ -31,6 +32,14 @@ class AppImitation extends EventEmitter {
 
   whenReady(): Promise<void> {
     return ready.promise;
+  }
+
+  getName(): string {
+    return this.name;
+  }
+
+  getVersion(): string {
+    return this.#version;
   }
 
   getAppPath(): string {
@@ -110,9 +119,27 @@ class AppImitation extends EventEmitter {
     process.exit(code);
   }
 
+  /** Takes over the signals. A signal's first listener takes it back; one that listened before has lost it for good. */
+  #takeSignals(): void {
+    for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
+      const quit = (): void => {
+        // As in Electron, this handler works once, and `process.emit` does not reach it afterwards.
+        process.removeAllListeners(signal);
+        this.quit();
+      };
+      const wasHandled = process.listenerCount(signal) > 0;
+      process.removeAllListeners(signal).on(signal, quit);
+      if (wasHandled) continue;
+      process.on('newListener', (event: string) => {
+        if (event === signal) queueMicrotask(() => process.off(signal, quit));
+      });
+    }
+  }
+
   /** Loads the application, starts Chromium with the requested switches, then emits `ready`. */
-  async launch(folder: string, main: () => Promise<unknown>): Promise<void> {
+  async launch(folder: string, version: string, main: () => Promise<unknown>): Promise<void> {
     this.#folder = folder;
+    this.#version = version;
     pages.created = (contents) => this.emit('web-contents-created', {}, contents);
     allClosed.on('closed', () => {
       if (this.#quitting) return;
@@ -120,6 +147,7 @@ class AppImitation extends EventEmitter {
       else this.quit();
     });
     await main();
+    this.#takeSignals();
     const executable = process.env['ORRERY_CHROMIUM'] || '/usr/bin/chromium-headless-shell';
     pages.chromium = new Chromium(executable, [
       ...switches,
@@ -128,6 +156,8 @@ class AppImitation extends EventEmitter {
       '--force-prefers-reduced-motion',
       `--user-data-dir=${profile}/chromium`,
     ]);
+    // Electron quits when a debugger closes the browser.
+    pages.chromium.once('exit', () => this.quit());
     await pages.chromium.send('Target.setDiscoverTargets', { discover: true });
     await pages.chromium.send('Browser.grantPermissions', {
       permissions: ['clipboardReadWrite', 'clipboardSanitizedWrite'],

@@ -28,6 +28,9 @@ export class Chromium extends EventEmitter {
     // Not counted as a process of the panel: it exits shortly after us, when its pipe closes.
     const { ORRERY_HOME: _, ...env } = process.env;
     this.#process = spawn(executable, args, { stdio: [...stdio], env });
+    this.#process.once('exit', () => this.emit('exit'));
+    // Commands that are sent after its exit have no reader.
+    this.#process.stdio[3]?.on('error', () => {});
     // Playwright reads the DevTools URL from our stderr.
     this.#process.stderr?.on('data', (chunk: Buffer) => {
       for (const line of chunk.toString().split('\n')) if (line.startsWith('DevTools listening')) console.error(line);

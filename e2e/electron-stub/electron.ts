@@ -5,6 +5,7 @@
  */
 import { spawn } from 'node:child_process';
 import { EventEmitter } from 'node:events';
+import { request, type RequestOptions } from 'node:http';
 import { imitate } from './imitate.ts';
 import { lastPage } from './window.ts';
 import { pages } from './web-contents.ts';
@@ -25,6 +26,7 @@ const downloads = new EventEmitter();
 
 /** Accepts permission handlers but does not enforce them. */
 export const session = imitate<typeof Electron.session>('session', {
+  fromPartition: () => imitate<Electron.Session>('session', {}),
   defaultSession: imitate<Electron.Session>('session', {
     // The browser handles downloads; a test may emit one.
     ...({ on: downloads.on.bind(downloads), emit: downloads.emit.bind(downloads) } as object),
@@ -32,6 +34,11 @@ export const session = imitate<typeof Electron.session>('session', {
     setPermissionCheckHandler: () => {},
   }),
 });
+
+/** Plain HTTP only, which is enough for a local update feed. */
+export const net = imitate<Electron.Net>('net', { request: (options: RequestOptions) => request(options) } as object);
+
+export const autoUpdater = imitate<Electron.AutoUpdater>('autoUpdater', new EventEmitter() as object);
 
 /** Dialogs throw unless a test replaces them with its own response. */
 const unhandled = (what: string) => () => {

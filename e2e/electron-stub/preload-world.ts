@@ -78,6 +78,8 @@ export function preloadScript(code: string): string {
         document.dispatchEvent(new CustomEvent('electron:expose', { detail }));
       },
     }),
+    // Files cannot cross the imitated bridge, so each is like one that the page has made.
+    webUtils: only('webUtils', { getPathForFile: () => '' }),
     ipcRenderer: only('ipcRenderer', {
       send: (channel, ...args) => tell({ t: 'send', channel, args, url: location.href }),
       on: (channel, listener) => listeners.set(channel, [...(listeners.get(channel) ?? []), listener]),

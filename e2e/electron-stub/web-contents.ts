@@ -1,6 +1,6 @@
 /** Stub of webContents on top of a Chromium page, including custom URL schemes. */
 import { EventEmitter, once } from 'node:events';
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { Chromium, type Params } from './chromium.ts';
 import { imitate } from './imitate.ts';
 import type { Port } from './ports.ts';
@@ -31,6 +31,12 @@ export function outward(address: string): string {
 
 export function inward(address: string): string {
   return address.replace(/^http:\/\/(\w+)\.(\w+)\.localhost(?=\/)/, '$2://$1');
+}
+
+/** A window may have no preload script. If the file is missing, Electron reports that in the page's console. */
+function preloadCode(file: string): string {
+  if (file === '') return '';
+  return existsSync(file) ? readFileSync(file, 'utf8') : "throw new Error('ENOENT');";
 }
 
 type OpenHandler = Parameters<Electron.WebContents['setWindowOpenHandler']>[0];
@@ -129,8 +135,7 @@ export class PageImitation extends EventEmitter {
       this.#send('Runtime.addBinding', { name: PRELOAD_BINDING, executionContextName: PRELOAD_WORLD }),
       this.#send('Page.addScriptToEvaluateOnNewDocument', { source: PAGE_SCRIPT }),
       this.#send('Page.addScriptToEvaluateOnNewDocument', {
-        // A window may have no preload script.
-        source: preloadScript(preload === '' ? '' : readFileSync(preload, 'utf8')),
+        source: preloadScript(preloadCode(preload)),
         worldName: PRELOAD_WORLD,
       }),
     ]);

@@ -20,6 +20,7 @@ import path from 'node:path';
 import { promisify } from 'node:util';
 import { extractFile, listPackage } from '@electron/asar';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import manifest from '../../package.json' with { type: 'json' };
 import { exampleFiles } from './examples.ts';
 import { FUSE_SENTINEL, makeStubRuntime } from './stub-runtime.ts';
 
@@ -150,6 +151,22 @@ describe('the package', () => {
     const { stdout } = await run('lintian', ['--fail-on', 'error', '--tag-display-limit', '0', deb]);
     expect(stdout.split('\n').filter((line) => line.startsWith('E:'))).toEqual([]);
   });
+});
+
+test('dpkg installs, upgrades and purges it', async () => {
+  const [newer, tree] = [path.join(work, 'newer.deb'), path.join(work, 'newer')];
+  await run('cp', ['--archive', at(), tree]);
+  const control = path.join(tree, 'DEBIAN/control');
+  writeFileSync(control, readFileSync(control, 'utf8').replace(/^Version: .*/m, 'Version: 99.0.0'));
+  await run('dpkg-deb', ['-Znone', '--root-owner-group', '--build', tree, newer]);
+  const script = [path.join(import.meta.dirname, 'deb-life.sh'), deb, newer, mkdtempSync(path.join(work, 'system-'))];
+  const [program = '', ...asRoot] = process.getuid?.() === 0 ? ['env'] : ['sudo', '--non-interactive'];
+  const { stdout } = await run(program, [...asRoot, 'unshare', '--mount', '--net', 'sh', ...script]);
+  expect(stdout.trim().split('\n')).toEqual([
+    `installed: version '${manifest.version}', command '/opt/Orrery/bin/orrery', 2 files`,
+    "upgraded: version '99.0.0', command '/opt/Orrery/bin/orrery', 2 files",
+    "purged: version '', command '', 0 files",
+  ]);
 });
 
 describe('its removal', () => {

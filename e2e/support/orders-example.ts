@@ -20,6 +20,8 @@ const databaseIn = (folder: string) => ({
   stop_signal: 'SIGINT',
   volumes: [
     `${folder}/start.sh:/start.sh:ro`,
+    // The image of a package has no shell.
+    '/usr/bin:/bin:ro',
     ...['/usr/bin', '/usr/lib', '/usr/share', '/etc/passwd'].map((shared) => `${shared}:${shared}:ro`),
   ],
   healthcheck: {

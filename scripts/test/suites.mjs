@@ -30,6 +30,9 @@ const onDocker = {
   env: { ORRERY_JOURNEY_ENGINE: 'docker' },
 };
 
+/** Follows the test of the .deb, because both write to `dist`. */
+const installed = { ...onDocker, name: 'installed', playwright: ['installed'] };
+
 const NEVER_RUN = [
   'several Docker hosts, which run nightly (npx vitest run --project hosts)',
   'the real Electron, which needs a display (npm run e2e:electron)',
@@ -63,7 +66,7 @@ export const SUITES = {
       ],
       [
         // Both have a test of the ports that the courses prescribe, so they take turns.
-        [{ ...onProcesses, name: 'e2e', noneOf: ['alone'] }, processes, onContainerd],
+        [{ ...onProcesses, name: 'e2e', noneOf: ['alone'] }, processes, installed, onContainerd],
         [
           docker,
           { ...onDocker, anyOf: ['docker', 'quick'], noneOf: ['resilience'] },
