@@ -14,7 +14,10 @@ test('the first search result answers a question', () => {
   expect(answerTo('change language')).toBe('pages.html#change-the-language');
   expect(answerTo('--allow-remote')).toMatch(/^(?:load-tests|scenarios|command-line)\.html#(?!orrery-allow)/);
   expect(answerTo('dark mode')).toBe('pages.html#dark-mode');
-  expect(answerTo('How can I compare two load tests?')).toBe('load-tests.html#compare-two-runs');
+  expect(answerTo('How can I compare two load tests?')).toBe('load-tests.html#compare-runs');
+  expect(answerTo('where is my data stored')).toBe('install.html#where-your-data-is-stored');
+  expect(answerTo('restart the tour')).toBe('first-minutes.html#start-and-restart-the-tour');
+  expect(answerTo('how do I write a scenario')).toMatch(/^scenarios\.html/);
 });
 
 test('every link in the guide leads to one of its files', () => {
