@@ -63,6 +63,7 @@ test('up starts real nodes, ps, spawn and kill act on them, and a signal sent on
   expect(await run('ps', '--json')).toEqual({ code: 0, out: line, err: '' });
   // Run the remaining commands in this process; they use the same code.
   const here = (...args: string[]) => new RunningCommand(args, fakePorts(home)).ended;
+  expect(await here('spawn', 'master')).toMatchObject({ code: 2, err: expect.stringContaining('worker and datanode') });
   expect(await here('spawn', 'worker')).toEqual({ code: 0, out: 'worker-2 ready\n', err: '' });
   expect(await here('kill', 'worker-1')).toEqual({ code: 0, out: 'worker-1 killed\n', err: '' });
   const { nodes } = JSON.parse((await here('ps', '--json')).out) as ClusterReport;

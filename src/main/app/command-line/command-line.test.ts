@@ -216,10 +216,6 @@ describe('with a running panel', () => {
   test('spawn waits until its nodes are ready', async () => {
     const up = start(['up', '--json', '--workers', '1']);
     await up.printed();
-    expect(await run('spawn', 'master')).toMatchObject({
-      code: 2,
-      err: expect.stringContaining('worker and datanode'),
-    });
     expect(await run('spawn', 'worker', '2')).toEqual({ code: 0, out: 'worker-2 ready\nworker-3 ready\n', err: '' });
     expect(JSON.parse((await run('spawn', 'datanode', '--json')).out)).toEqual({
       nodes: [{ id: 'datanode-5', role: 'datanode', state: 'ready' }],
