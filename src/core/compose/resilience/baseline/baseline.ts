@@ -30,7 +30,7 @@ import { certainFindingsOf, writesWithoutVerdict } from '../result/open-results.
  * Raised by a release that finds more in an unchanged project. A baseline of an earlier revision cannot tell such a
  * finding from a regression, so what is worse makes the run inconclusive.
  */
-const REVISION = 4;
+const REVISION = 5;
 
 const entries = z.record(z.string(), z.partialRecord(z.enum(FAULT_NAMES), entrySchema));
 /** `services` is missing in the baselines of earlier releases, which know only the first faults and weak spots. */
