@@ -22,6 +22,8 @@ const WEAK_SPOTS: Record<string, string[]> = {
   '1a7a61bd': ['no-timeout'],
   // examples/orders, in a sandbox.
   '1d895793': ['race', 'partial-write', 'misleading-status'],
+  // The same, with pasted writes.
+  bb219a85: ['race', 'partial-write'],
 };
 
 const fileOf = (commit: string, extension: string): string => path.join(folder, `${commit}.${extension}`);
