@@ -1,6 +1,6 @@
 /** Sweeps of a project's replicas, and a frozen replica, through the real command. */
 import { execFileSync } from 'node:child_process';
-import { readdirSync, readFileSync } from 'node:fs';
+import { chmodSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, test } from 'vitest';
 import { Lab } from '../../cluster/functions/lab.testing.ts';
@@ -12,7 +12,11 @@ function labWith(healthCheck: 'connect' | 'request'): Lab {
     readdirSync(EXAMPLE).map((name) => [name, readFileSync(path.join(EXAMPLE, name), 'utf8')]),
   );
   const compose = files['compose.yaml']?.replace("'connect']", `'${healthCheck}']`);
-  return new Lab('docker', { ...files, 'compose.yaml': `name: replicas-${process.pid}-${healthCheck}\n${compose}` });
+  const name = `replicas-${process.pid}-${healthCheck}`;
+  const lab = new Lab('docker', { ...files, 'compose.yaml': `name: ${name}\n${compose}` });
+  // The containers mount the folder, and run as another user.
+  chmodSync(lab.folder, 0o755);
+  return lab;
 }
 
 const serverIds = (): string[] =>
