@@ -11,6 +11,7 @@ import { Pacer } from '#core/compose/resilience/recording/pacer.ts';
 import type { ClusterSnapshot, NodeSnapshot } from '#core/shared/state/cluster-snapshot.ts';
 import { ProjectRequest } from './project-request.ts';
 import { RepeatedRequest, type Observer, type Sending } from './synthetic-traffic-request.ts';
+import { serviceOf } from '#core/compose/resilience/recording/recorder.ts';
 
 /** Duration of one round, in which each request is sent once. A round takes longer if the project responds slowly. */
 const ROUND_MS = 200;
@@ -139,6 +140,14 @@ class Rounds {
     [this.#project, this.#traffic, this.#pacer, this.#nodes] = [project, traffic, traffic.pacer, nodes];
   }
 
+  /** In a fixed order, a round-robin balancer may give each request its own replica, whose name then looks like that request's body. */
+  #nextRound(): RepeatedRequest[] {
+    const services = this.#nodes.map(serviceOf);
+    if (new Set(services).size === services.length) return this.#traffic.requests;
+    const drawn = this.#traffic.requests.map((request) => ({ request, lot: Math.random() }));
+    return drawn.toSorted((a, b) => a.lot - b.lot).map(({ request }) => request);
+  }
+
   /** Rejects when the project is closed. */
   async repeat(pauseAfter: (request: RepeatedRequest) => number): Promise<never> {
     // The observer learns of the requests before the first is sent.
@@ -146,7 +155,7 @@ class Rounds {
     for (;;) {
       // Stagger the requests, so that they do not overload the project and each one's downstream calls can be told apart
       // by time.
-      for (const request of this.#traffic.requests) {
+      for (const request of this.#nextRound()) {
         for (let waitMs; (waitMs = this.#pacer.waitMs(Date.now())) > 0;) await this.#sleep(Math.min(waitMs, ROUND_MS));
         const dueMs = performance.now() + pauseAfter(request) * (1 + JITTER * (2 * Math.random() - 1));
         if (!request.isPaused && request.supply?.isDue !== false) this.#send(request);
