@@ -36,7 +36,7 @@ test('puts, gets, lists and deletes records, and honours preconditions', async (
     ['user/1 é', '1', '8', 'text/plain; charset=utf-8'],
     [''],
   ]);
-  expect((await records('list', '--search', '1 E')).out).toMatch(/^user\/1 é\t[^\n]*\n$/);
+  expect((await records('list', '--search', '1 USER')).out).toMatch(/^user\/1 é\t[^\n]*\n$/);
   const first = await records('list', '--limit', '1', '--json');
   expect(first.err).toBe('output truncated at 1: see --limit\n');
   expect(JSON.parse(first.out)).toMatchObject([{ key: 'bytes/1', version: 1, size: 3 }]);
