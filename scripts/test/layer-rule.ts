@@ -34,7 +34,8 @@ const LAYERS: Record<string, string[]> = {
   ],
   // The cases lie below the judge, so no generator can depend on a verdict.
   'src/core/compose/resilience/experiments': ['model', 'noise', 'cases', 'judge', 'waiting', 'report', '[^/]+'],
-  'src/main/compose/sandbox': ['copy', 'stores', 'journey', 'lab', 'cases', 'noise', '[^/]+'],
+  'src/core/compose/sandbox': ['host.ts', 'calls', 'journey', 'lab', 'cases', 'noise', 'run', 'simulator'],
+  'src/main/compose/sandbox': ['copy', 'host', '[^/]+'],
 };
 
 export function importsUpwards(importer: string, specifier: string): boolean {

@@ -20,7 +20,9 @@ export const resilienceStart = z.strictObject({
   sandbox: z
     .strictObject({
       faults: z.array(z.enum(WRITE_FAULTS)),
+      /** The patterns of the writes to test, and of those to leave out. */
       writes: z.array(z.string().max(8_000)).max(500),
+      skipped: z.array(z.string().max(8_000)).max(500).optional(),
       /** How the smoke test has ended, if it has failed. */
       commandFailure: z.string().max(500).optional(),
       /** Tests only this part of the writes. */

@@ -47,18 +47,21 @@ export type GatedCall = {
   session?: string;
   /** The tables of its joins and subqueries, as the statement spells them. */
   joins?: string[];
+  /** The first word of a Redis command's key, such as `cart` for `cart:17`. */
+  keyword?: string;
 };
 
 /**
  * A call has `ended` when its response begins, or its connection closes. `hash` is salted, and equal for HTTP writes with
- * the same idempotency key, or else the same content. `hasKey`: that key is in the body. A store's events arrive in
+ * the same idempotency key, or else the same content. `content` is equal for those with the same body, apart from its times and UUIDs.
+ * `hasKey`: that key is in the body. A store's events arrive in
  * batches, so only `atMs` orders those of different taps. It is on the monotonic clock of the containers' kernel. `issued`
  * has the ids in the response to an HTTP write.
  * Without autocommit, only MySQL's response shows that a call `isInTransaction`.
  */
 export type GateEvent = { atMs: number } & (
   | { type: 'call'; call: GatedCall }
-  | { type: 'ended'; id: number; hash?: string; hasKey?: true; isInTransaction?: true; hasFailed?: true }
+  | { type: 'ended'; id: number; hash?: string; content?: string; hasKey?: true; isInTransaction?: true; hasFailed?: true }
   /** The caller has closed the connection of a call that is still held. */
   | { type: 'abandoned'; id: number }
   | { type: 'issued'; id: number; ids: string[] }

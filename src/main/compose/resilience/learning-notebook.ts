@@ -1,13 +1,10 @@
 /** The requests of one capture, by label. It holds their headers and bodies, so it must stay in memory. */
 import { createHash } from 'node:crypto';
-import { cutOffWords } from '#containers/compose/tap/decoders/names.ts';
 import type { TapUnreadable } from '#protocol/tap.ts';
 import {
   isAuthenticated,
   kindOf,
-  methodOf,
   headerOf,
-  specOf,
   type Captured,
   type LearnedKind,
   type LeftOut,
@@ -24,12 +21,11 @@ import {
   identityOf,
   labelWrites,
   plainLabelOf,
-  type ActionRequest,
   type AddressedWrite,
 } from '#core/compose/workload/write-action.ts';
 import { matchesWrite } from '#core/compose/workload/write-pattern.ts';
 import { message, type ResilienceMessage } from '#core/compose/resilience/message.ts';
-import { ProjectRequest } from './project-request.ts';
+import { addressedOf, addressOf } from '#core/compose/workload/addressed-request.ts';
 
 /** Each read is tried, which takes about a second. */
 const REQUESTS_MAX: Record<LearnedKind, number> = { read: 60, write: 40 };
@@ -245,22 +241,6 @@ export class Notebook {
     if (problem === 'incomplete') this.#leftOut.excess += 1;
     else this.#unreadable.set(`${node}:${port}`, message(`resilience.learn.${problem}`, { port: `${node}:${port}` }));
   }
-}
-
-/** As in a report. Null if the request cannot be repeated. */
-export function addressOf({ kind, captured }: Omit<Noted, 'label'>): string | null {
-  try {
-    const spec = { ...specOf({ kind, captured }), method: methodOf(captured) };
-    return new ProjectRequest(spec, { service: captured.node, port: captured.port }, []).label;
-  } catch {
-    return null;
-  }
-}
-
-/** Two long paths may differ only where their address ends. */
-export function addressedOf(address: string, request: ActionRequest): AddressedWrite {
-  const { names, fields } = actionOf(request);
-  return { address, action: { names, fields: [...cutOffWords(request.target.replace(/[?;].*/, '')), ...fields] } };
 }
 
 /** A pattern may name the path as it was sent or as it is shown, and an action by its name or, in GraphQL, its hash. */

@@ -1,6 +1,5 @@
 /** One of the user's requests, with the place in the project to which it goes. */
 import { brotliDecompressSync, unzipSync, zstdDecompressSync } from 'node:zlib';
-import { subject } from '#containers/compose/tap/decoders/names.ts';
 import type { ResponseEnd } from '#contract/inputs.ts';
 import { splitAddress, type RequestSpec } from '#core/shared/input/request-spec.ts';
 import {
@@ -16,6 +15,7 @@ import { serviceOf } from '#core/compose/resilience/recording/recorder.ts';
 import type { HttpResponse } from '#core/compose/resilience/recording/response-classifier.ts';
 import type { NodeSnapshot } from '#core/shared/state/cluster-snapshot.ts';
 import { sendRequest, type SendOptions } from '../../shared/system/http-client.ts';
+import { AddressedRequest } from '#core/compose/workload/addressed-request.ts';
 
 /** A larger body is not read. */
 const BODY_BYTES_MAX = 2 * 1_048_576;
@@ -27,27 +27,16 @@ const DECOMPRESSORS = new Map<string, (bytes: Buffer, options: { maxOutputLength
   ['zstd', zstdDecompressSync],
 ]);
 
-export class ProjectRequest {
-  readonly spec: RequestSpec;
-  readonly target: RequestTarget;
+export class ProjectRequest extends AddressedRequest {
   /** The service that receives it, or `HOST`. */
   readonly service: string;
 
   constructor(spec: RequestSpec, target: RequestTarget, nodes: readonly NodeSnapshot[]) {
-    [this.spec, this.target] = [spec, target];
+    super(spec, target);
     const node = nodes.find((one) =>
       target.service === null ? one.service?.hostNetwork : one.node === target.service,
     );
     this.service = node === undefined ? HOST : serviceOf(node);
-  }
-
-  /** Names the request without secrets: the path is masked like any observed path, and query values are left out. */
-  get label(): string {
-    const { path, query } = splitAddress(this.spec.address);
-    const parameter = /^\?([a-z_]{1,12})=[^=]/i.exec(query)?.[1];
-    const shownQuery = query.length <= 1 ? '' : parameter === undefined ? '?…' : `?${parameter}=…`;
-    const { service, port } = this.target;
-    return `${this.spec.method} ${service ?? 'localhost'}:${port}${maskedPath(path)}${shownQuery}`;
   }
 
   isReachable(nodes: readonly NodeSnapshot[]): boolean {
@@ -116,8 +105,6 @@ export function decodeBody(bytes: Buffer, headers: HttpResponse['headers']): str
     return null;
   }
 }
-
-export const maskedPath = (path: string): string => subject(path.replace(/;.*/, ''), '/') || '/';
 
 /**
  * Returns the URL to connect to. `hostHeader` keeps the host name from the user's URL, because proxies use that name

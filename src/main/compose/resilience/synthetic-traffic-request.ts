@@ -23,8 +23,9 @@ import {
 } from '#core/compose/resilience/recording/response-classifier.ts';
 import type { NodeSnapshot } from '#core/shared/state/cluster-snapshot.ts';
 import { median } from '#core/shared/statistics.ts';
-import { maskedPath, type ProjectRequest } from './project-request.ts';
+import type { ProjectRequest } from './project-request.ts';
 import { retryAfterMs } from './retry-after.ts';
+import { maskedPath } from '#core/compose/workload/addressed-request.ts';
 
 /** Maximum number of repetitions of one request in flight. The limit keeps a hang from turning into an overload. */
 const MAX_IN_FLIGHT = 20;

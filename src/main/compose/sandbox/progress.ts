@@ -8,9 +8,7 @@ import { meetsFewWrites, type WriteFault } from '#core/compose/resilience/record
 import type { ResilienceReport } from '#core/compose/resilience/result/report.ts';
 import type { SandboxAssessment } from '#core/compose/resilience/result/sandbox-report.ts';
 import type { ResilienceOptions } from '../resilience/run-resilience.ts';
-
-/** This note explains why a run is slow, so it cannot wait for the report. */
-export const THROTTLED = 'resilience.write.throttled';
+import { THROTTLED } from '#core/compose/sandbox/run/run-experiments.ts';
 
 /** `calls` are those of the smoke test. */
 type Work = { writes: number; faults: readonly WriteFault[]; calls: readonly ServiceEdge[] };

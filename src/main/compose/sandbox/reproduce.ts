@@ -14,8 +14,8 @@ import { englishText } from '#core/compose/resilience/texts/texts.ts';
 import type { Noted } from '#core/compose/workload/learned-requests.ts';
 import { mappingOf, publishedHostOf } from '#core/shared/input/request-targets.ts';
 import type { NodeSnapshot } from '#core/shared/state/cluster-snapshot.ts';
-import type { LearnedWrite } from './journey/learned-writes.ts';
-import type { TrackedStores } from './stores/tracked-stores.ts';
+import type { LearnedWrite } from '#core/compose/sandbox/journey/learned-writes.ts';
+import type { TrackedStores } from './host/tracked-stores.ts';
 
 /** What a run leaves for its scripts. */
 export type Findings = { experiments: Experiments; rows: readonly WriteRow[]; writes: readonly LearnedWrite[] };

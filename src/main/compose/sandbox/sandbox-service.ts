@@ -18,19 +18,23 @@ import type { ProjectSession } from '../project/project-session.ts';
 import { awaitReady } from '../resilience/await-ready.ts';
 import type { LearningService } from '../resilience/learning-service.ts';
 import type { ResilienceOptions } from '../resilience/run-resilience.ts';
-import { possibleCallbacksIn } from './cases/callbacks.ts';
+import { possibleCallbacksIn } from '#core/compose/sandbox/cases/callbacks.ts';
 import { readRequestsOf } from '../resilience/synthetic-traffic.ts';
 import type { CopyAccess } from './copy/copy-service.ts';
-import { Gates } from './stores/gates.ts';
-import { Journey } from './journey/journey.ts';
-import { seenIn, whyUnmatched, writesOf, type LearnedWrite } from './journey/learned-writes.ts';
-import { namedWrites } from './journey/named-writes.ts';
+import { Gates } from '#core/compose/sandbox/calls/gates.ts';
+import { Journey } from '#core/compose/sandbox/journey/journey.ts';
+import { seenIn, whyUnmatched, writesOf, type LearnedWrite } from '#core/compose/sandbox/journey/learned-writes.ts';
+import { namedWrites } from './named-writes.ts';
 import { chooseTraffic, CHOSEN_MAX } from './outage-traffic.ts';
-import { possibleRivalsIn } from './cases/rival-reads.ts';
-import { openingNotesOf, runExperiments } from './run-experiments.ts';
-import { Services } from './stores/services.ts';
-import { trackStores, type TrackedStores } from './stores/tracked-stores.ts';
-import { FileStores } from './stores/file-stores.ts';
+import { possibleRivalsIn } from '#core/compose/sandbox/cases/rival-reads.ts';
+import { openingNotesOf } from '#core/compose/sandbox/run/run-experiments.ts';
+import { isNamed } from '../resilience/learning-notebook.ts';
+import { runOnDocker } from './run-on-docker.ts';
+import { systemClock } from './host/system-clock.ts';
+import { TapNetwork } from './host/tap-network.ts';
+import { ContainerServices } from './host/services.ts';
+import { trackStores, type TrackedStores } from './host/tracked-stores.ts';
+import { FileStores } from './host/file-stores.ts';
 import { FILES } from '#protocol/file-client.ts';
 import { scriptEnvironment } from './copy/gateway/script-environment.ts';
 import { withOtherCopies } from './other-copies.ts';
@@ -113,9 +117,10 @@ export class SandboxService {
       storeLogin ?? {};
     const login = { ...(user && { user }), ...(password && { password }) };
     const stores = await trackStores(session, login, FileStores.start(session, copy, hasCommand));
-    const gates = new Gates(session, stores);
+    const clock = systemClock();
+    const gates = new Gates(new TapNetwork(session, stores.writingFunctions), stores, clock);
     const publish = (): void => this.#seen.set(() => seenIn(journey));
-    const journey = new Journey(stores, gates, await stores.save(), publish);
+    const journey = new Journey({ stores, clock }, gates, await stores.save(), publish);
     this.#tracked = { stores, gates, journey, closing: new AbortController() };
     learning.onCaptured = (captured) => journey.add(captured);
     await gates.refresh();
@@ -201,15 +206,16 @@ export class SandboxService {
     await gates.refresh();
     await journey.end();
     await stores.files.call('settle', {});
-    const services = new Services({ session, gates, client, signal });
+    const services = new ContainerServices({ session, gates, client, signal });
     const storingReads = requests.flatMap((one) => (one.isWrite && one.label.startsWith('GET ') ? one.label : []));
-    const learned = writesOf(journey, sandbox.writes, storingReads);
-    const writes = [...learned, ...(await namedWrites(options, sandbox.writes, journey, learned))];
+    const choice = { only: sandbox.writes, skipped: sandbox.skipped ?? [], isNamed };
+    const learned = writesOf(journey, choice, storingReads);
+    const writes = [...learned, ...(await namedWrites(options, choice, journey, learned))];
     const lastState = await journey.end();
     const isNew = ({ label }: LearnedWrite): boolean => writes.every((one) => one.label !== label);
-    const rivals = possibleRivalsIn(journey, sandbox.writes).filter(isNew);
-    const callbacks = possibleCallbacksIn(journey, sandbox.writes).filter(isNew);
-    const unmatched = sandbox.writes.filter(
+    const rivals = possibleRivalsIn(journey, choice).filter(isNew);
+    const callbacks = possibleCallbacksIn(journey, choice).filter(isNew);
+    const unmatched = [...choice.only, ...choice.skipped].filter(
       (pattern) => ![...writes, ...rivals, ...callbacks].some(({ patterns }) => patterns.includes(pattern)),
     );
     if (unmatched.length > 0) throwUsageError(whyUnmatched(unmatched, journey));
@@ -219,11 +225,10 @@ export class SandboxService {
     if (!hasStore && writes.length > 0 && sandbox.faults.length > 0)
       options.onProgress({ step: 'watching', trial: null, done: 0, of: 0, leftMs: 0, warnings: [NO_STORE] });
     if (!hasWork && allFaultsOf(options).length > 0) return { assessment: null, writes };
-    const assessment = await runExperiments(
+    const assessment = await runOnDocker(
       options,
       { project: session.project.name, stores, gates, services, journey, blocked },
       { writes, rivals, callbacks },
-      sandbox,
     );
     // Traffic needs the records of all writes, and reports a project that does not work by itself. The next run would take the
     // last experiment's files for the user's edits.

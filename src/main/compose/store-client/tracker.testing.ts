@@ -4,7 +4,7 @@ import { trackServer } from '#containers/compose/store-client/trackers/track-ser
 import type { RowChange, TrackingAction } from '#protocol/store-changes.ts';
 import type { Login } from '#protocol/store-client.ts';
 import type { ReadableSystem } from '#protocol/store-reading.ts';
-import type { TrackedStores } from '../sandbox/stores/tracked-stores.ts';
+import type { TrackedStores } from '../sandbox/host/tracked-stores.ts';
 
 export type Tracked = Pick<
   TrackedStores,

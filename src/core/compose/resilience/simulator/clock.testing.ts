@@ -55,6 +55,14 @@ export class Clock {
     resume();
   }
 
+  /** Runs the next timer. False if there is none. */
+  advanceToNext(): boolean {
+    const timer = this.#timers.pop();
+    this.nowMs = timer?.atMs ?? this.nowMs;
+    timer?.run();
+    return timer !== undefined;
+  }
+
   advance(ms: number): void {
     const untilMs = this.nowMs + ms;
     while ((this.#timers.at(-1)?.atMs ?? Infinity) <= untilMs) {

@@ -8,6 +8,7 @@ import { placeOf } from '../model/places.ts';
 import type { NormalOutcome } from '../noise/normal-outcome.ts';
 import type { Moves } from '../noise/rising-numbers.ts';
 import { movesFurther } from './second-deletions.ts';
+import { isFuture } from '../model/times.ts';
 
 /** `records` are the tables whose rows have gone from one state to another. `addsRows`: the repeat also adds or removes a row. */
 type Moved = { column: string; by: number; records: string[]; addsRows: boolean };
@@ -40,13 +41,13 @@ export function amountsMovedAgain(normal: NormalOutcome, inTurn: Experiment): Mo
 
 /**
  * Whether the record itself holds the amount or gives one back, which is then due only once. An amount that the request
- * names may be an instalment. A write that sets a date after `tomorrow` may buy another period.
+ * names may be an instalment. A write that sets a future date may buy another period.
  */
-export function isDueOnce({ column, by, records, addsRows }: Moved, sent: Sent, tomorrow: string): boolean {
+export function isDueOnce({ column, by, records, addsRows }: Moved, sent: Sent, nowMs: number): boolean {
   const own = sent.rows.filter((row) => records.includes(placeOf(row)));
   const renews = own.some(({ before, after }) =>
     Object.entries((before && after) ?? {}).some(
-      ([name, to]) => before?.[name] !== to && /^\d{4}-\d\d-\d\d/.test(String(to)) && String(to) > tomorrow,
+      ([name, to]) => before?.[name] !== to && isFuture(to, nowMs),
     ),
   );
   if (renews || own.length === 0) return false;

@@ -1,7 +1,24 @@
 /** The times that every part of a sandbox assumes. */
+import type { Cell } from '#protocol/store-changes.ts';
 
 export const RESPONSE_TIMEOUT_MS = 30_000;
 /** Most workers poll at least this often. */
 export const POLL_PERIOD_MS = 2_200;
 /** For work that a service finishes after its response. */
 export const SETTLE_MS = 300;
+
+const DAY_MS = 86_400_000;
+/** Swedish dates are those of ISO 8601. */
+const ISO_DAY = new Intl.DateTimeFormat('sv', { timeZone: 'UTC' });
+
+/** Null unless the value could be the seconds, milliseconds or microseconds since 1970. */
+export function epochMsOf(value: Cell | undefined): number | null {
+  const [, digits] = /^([12]\d{9}(?:\d{3}){0,2})(?:\.\d+)?$/.exec(String(value)) ?? [];
+  return digits === undefined ? null : Number(value) / 10 ** (digits.length - 13);
+}
+
+/** Whether the value is a time that is more than a day ahead, in whichever time zone it is stored. */
+export const isFuture = (value: Cell | undefined, nowMs: number): boolean =>
+  /^\d{4}-\d\d-\d\d/.test(String(value))
+    ? String(value) > ISO_DAY.format(nowMs + 2 * DAY_MS)
+    : (epochMsOf(value) ?? 0) > nowMs + DAY_MS;

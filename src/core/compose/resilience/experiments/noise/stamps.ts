@@ -5,17 +5,18 @@ import type { Change, ChangedCell, ExperimentCall } from '../../recording/experi
 import { columnOf, STAMP } from '../model/differences.ts';
 import { TIME } from '../model/encode.ts';
 import { placeOf, placeUsedBy } from '../model/places.ts';
+import { isFuture } from '../model/times.ts';
 
 /** A hash or a token, and no serialized value. A hash may begin with its scheme, as in `{bcrypt}`. */
 const SECRET = /^(?:\{[\w@-]+\})?[\w$./+=:,-]{20,200}$/;
 
-/** The columns in which a secret was replaced, or a date was set to after `tomorrow`. */
-export const renewedIn = (changes: readonly RowChange[], tomorrow: string): string[] =>
+/** The columns in which a secret was replaced, or a time was moved into the future. */
+export const renewedIn = (changes: readonly RowChange[], nowMs: number): string[] =>
   changes.flatMap((change) =>
     Object.entries(change.before ?? {}).flatMap(([name, from]) => {
       const to = change.after?.[name];
-      if (typeof to !== 'string' || from === null || to === from) return [];
-      const isRenewed = /^\d{4}-\d\d-/.test(to) ? to > tomorrow : SECRET.test(to) && !TIME.test(to);
+      if (from === null || to === from) return [];
+      const isRenewed = /^\d{4}-\d\d-/.test(String(to)) ? isFuture(to, nowMs) : typeof to === 'string' && SECRET.test(to) && !TIME.test(to);
       return isRenewed ? columnOf(change, name) : [];
     }),
   );

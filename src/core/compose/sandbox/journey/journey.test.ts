@@ -1,0 +1,88 @@
+import { expect, test } from 'vitest';
+import { updated } from '../../resilience/experiments/experiments.testing.ts';
+import { Catalog } from '../calls/catalog.ts';
+import type { Gates, SeenCall } from '../calls/gates.ts';
+import { Journey } from './journey.ts';
+import { writesOf } from './learned-writes.ts';
+import { capturedOf } from './smoke-test.testing.ts';
+import type { TrackedStores } from '#main/compose/sandbox/host/tracked-stores.ts';
+
+const quietGates = () => ({ quietMs: Infinity, catalog: new Catalog(), catchUp: async () => undefined }) as Gates;
+
+test('keeps the page that preceded each write, and no static file', async () => {
+  const stores = { changes: async () => [], save: async () => 0 } as unknown as TrackedStores;
+  const gates = quietGates();
+  const journey = new Journey(stores, gates, 0, () => undefined);
+  const read = (target: string, body: string) =>
+    journey.add(capturedOf({ target, response: { status: 200, headers: {}, body } }));
+  read('/form', 'first token');
+  read('/form', 'second token');
+  read('/logo.png', 'image');
+  await gates.decide({ isEntry: true, call: { role: 'write' }, callee: 'app', callerPort: 1 } as SeenCall);
+  journey.add({ method: 'POST', node: 'app', callerPort: 1 } as never);
+  read('/form', 'third token');
+  await journey.end();
+  expect([...journey.reads.values()].map(({ captured }) => captured?.response.body)).toEqual([
+    'second token',
+    'third token',
+  ]);
+});
+
+test.each([
+  ['another state', { state: 'paid' }, { state: 'cancelled' }, 2],
+  ['a number that falls', { balance: 15 }, { balance: 5 }, 2],
+  ['the same state', { state: 'paid' }, { state: 'paid', balance: 12 }, 1],
+  ['another title', { title: 'A lamp' }, { title: 'A rug' }, 1],
+])('a second write to one route, with %s', async (_, first, second, count) => {
+  const row = { id: 1, state: 'open', balance: 10, title: '' };
+  const seen = [first, second].flatMap((columns) => [[], [updated('orders', row, columns)]]);
+  const stores = { changes: async () => seen.shift(), save: async () => 0 } as unknown as TrackedStores;
+  const gates = quietGates();
+  const journey = new Journey(stores, gates, 0, () => undefined);
+  for (const id of [1, 2]) {
+    await gates.decide({ isEntry: true, call: { role: 'write' }, ended: Promise.resolve() } as unknown as SeenCall);
+    const captured = capturedOf({
+      target: `/orders/${id}`,
+      body: {},
+      response: { status: 200, headers: {}, body: '' },
+    });
+    Object.assign(journey.steps.at(-1) ?? {}, { captured });
+  }
+  await journey.end();
+  expect(writesOf(journey, [], [])).toHaveLength(count);
+});
+
+test('logs a job that writes after the end of the smoke test', async () => {
+  const gates = {} as Gates;
+  const journey = new Journey({} as TrackedStores, gates, 0, () => undefined);
+  await journey.end();
+  await gates.decide({ call: { role: 'write', command: 'UPDATE scans' } } as SeenCall);
+  expect(journey.calls.map(({ call }) => call.command)).toEqual(['UPDATE scans']);
+});
+
+test('the pages before and after a write get their own states, whenever their captures arrive', async () => {
+  let state = 0;
+  const stores = { changes: async () => [], save: async () => (state += 1) };
+  const gates = quietGates();
+  const journey = new Journey(stores as never, gates, state, () => undefined);
+  await gates.decide({ isEntry: true, call: { role: 'write' }, callee: 'app', callerPort: 1 } as SeenCall);
+  const exchange = { node: 'app', callerPort: 1, target: '/', status: 200, contentType: '', headers: [], body: '' };
+  for (const method of ['GET', 'POST', 'GET']) journey.add({ ...exchange, method, response: {} } as never);
+  await journey.end();
+  expect([...journey.reads.values()].map((read) => read.state)).toEqual([0, 2]);
+});
+
+test('a worker waits for the response to the request that has queued its job', async () => {
+  const stores = { changes: async () => [], save: async () => 0, stores: [{ name: 'redis', system: 'redis' }] };
+  const gates = quietGates();
+  const journey = new Journey(stores as unknown as TrackedStores, gates, 0, () => undefined);
+  const { promise: ended, resolve: respond } = Promise.withResolvers<void>();
+  const write = (to: string, isJob?: true) => gates.decide({ call: { role: 'write', to, isJob } } as SeenCall);
+  await gates.decide({ isEntry: true, call: { role: 'write' }, ended } as SeenCall);
+  expect([write('redis', true), write('redis'), write('db', true)]).toEqual(['pass', 'pass', 'pass']);
+  const held = write('redis', true);
+  expect(await Promise.race([Promise.resolve(held), Promise.resolve('held')])).toBe('held');
+  respond();
+  expect(await held).toBe('pass');
+  await journey.end();
+});
