@@ -19,7 +19,7 @@ test.each([
   ['signup-orphan-old', /Fix: +Make all of these changes in one transaction/],
   ['task-before-commit-old', /Fix: +The job can start before the transaction has committed/],
   ['locks-and-caches-old', /Fix: +Keep the job in a durable queue/],
-  ['late-jobs-old', /Fix: +Keep the job in a durable queue/],
+  ['late-jobs-old', /Fix: .* Retry the job from a durable queue/],
   ['planted-knex-old', /Fix: +A mail or a deletion cannot be rolled back/],
   ['wrong-fixes-old', /both execute INSERT tags before either has committed it\.\n +Fix: +A single statement/],
   ['planted-flask-old', /after SETEX, and the request is delivered again\.\n.*\n +Fix: +Store the request’s id/],

@@ -32,6 +32,10 @@ export const resilienceStart = z.strictObject({
       others: z.array(z.string()).max(COPIES_MAX).optional(),
       /** A baseline's requests, which are the first choice among the learned reads. */
       preferred: z.array(z.string()).max(500).optional(),
+      /** By write, what a baseline has of it. Other checks go first. */
+      covered: z
+        .record(z.string(), z.object({ changes: z.array(z.string()), faults: z.array(z.enum(WRITE_FAULTS)) }))
+        .optional(),
     })
     .optional(),
   /** The connections to test, such as `api → store`. An empty list selects all. */

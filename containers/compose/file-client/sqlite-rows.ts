@@ -79,10 +79,17 @@ export function differencesIn(db: DatabaseSync, tables: ReadonlyMap<string, Sqli
   });
 }
 
-/** By `rowKey`. These tables have no log, so they are read whole. */
-export function shadowRowsOf(db: DatabaseSync, tables: Iterable<SqliteTable>): Map<string, RowVersion> {
-  const rows = [...tables].flatMap((table) => {
-    const all = table.isShadow ? exact(db, `SELECT ${columnList(table.columns)} FROM ${quoted(table.name)}`).all() : [];
+/** These tables have no log, so they are read whole. */
+export const shadowRowsOf = (db: DatabaseSync, tables: Iterable<SqliteTable>): Map<string, RowVersion> =>
+  allRowsOf(
+    db,
+    [...tables].filter(({ isShadow }) => isShadow),
+  );
+
+/** By `rowKey`. */
+export function allRowsOf(db: DatabaseSync, tables: readonly SqliteTable[]): Map<string, RowVersion> {
+  const rows = tables.flatMap((table) => {
+    const all = exact(db, `SELECT ${columnList(table.columns)} FROM ${quoted(table.name)}`).all();
     return (all as unknown as Values[]).map((values) => ({
       table,
       identity: values.slice(0, table.identity.length),

@@ -179,3 +179,17 @@ test('a stored limit can be read and lowered', async () => {
   volumes.database('app.db').add({ table: 'users', key: { id: 1 }, amounts: { posts: -2 } });
   expect(volumes.database('app.db').rows('users')).toMatchObject([{ after: { id: 1, posts: -2 } }]);
 });
+
+test('a table that is rebuilt at a start, and so loses its triggers, still shows its changes', async () => {
+  const { db, volumes } = await open('wal');
+  const notes = 'create table notes (id integer primary key, text)';
+  db.exec(notes);
+  await volumes.save(1);
+  db.exec("insert into notes (text) values ('saved')");
+  await volumes.save(2);
+  db.exec(`create table backup as select * from notes; drop table notes; ${notes}`);
+  db.exec("insert into notes select * from backup; drop table backup; insert into notes (text) values ('late')");
+  expect(volumes.changes()).toMatchObject([{ table: 'notes', before: null, after: { id: 2, text: 'late' } }]);
+  await volumes.restore(2);
+  expect([volumes.changes(), db.prepare('select text from notes').all()]).toEqual([[], [{ text: 'saved' }]]);
+});

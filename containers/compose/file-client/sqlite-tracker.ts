@@ -9,6 +9,7 @@ import { StateTree } from '../store-client/trackers/state-tree.ts';
 import { BUSY, WAIT_MS, type ListedTable, type TableChange } from '../store-client/trackers/tracker.ts';
 import { checkRoom } from './contents.ts';
 import {
+  allRowsOf,
   changesOf,
   differencesBetween,
   differencesIn,
@@ -95,9 +96,21 @@ export class SqliteTracker {
           .filter(({ sql }) => others.every((other) => other.sql !== sql))
           .map(({ name, sql }) => ({ table: 'sqlite_schema', key: ['name'], row: { name, sql }, count }));
       const changes = pairRows([...lacking(before, after, -1), ...lacking(after, before, 1)]);
-      // An application may create its views or triggers anew at each start.
-      return changes.length > 0 ? changes : changesOf(differencesIn(db, this.#current?.generation.tables ?? new Map()));
+      return changes.length > 0 || !this.#current ? changes : changesOf(this.#compareWhole(this.#current.generation));
     });
+  }
+
+  /** An application may create its tables anew at each start, which drops their triggers, so the log may lack changes. */
+  #compareWhole({ snapshot, tables, tree }: Generation): RowDifference[] {
+    using first = new DatabaseSync(snapshot, { readOnly: true });
+    const compared = [...tables.values()].filter(({ isShadow }) => !isShadow);
+    const saved = allRowsOf(first, compared);
+    for (const row of tree
+      .routeTo(-1)
+      .undo.toReversed()
+      .flatMap(({ rows }) => rows))
+      saved.set(rowKey(row), { ...row, values: row.after });
+    return differencesBetween(saved, allRowsOf(this.#db, compared));
   }
 
   /** The committed statements since the last call. */

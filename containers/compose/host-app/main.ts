@@ -1,17 +1,17 @@
 /** Runs a command of the host in a container of a copy, where `localhost` has the project's ports as it does on the host. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, readdirSync } from 'node:fs';
-import { connect, createServer, type NetConnectOpts } from 'node:net';
+import { existsSync, readdirSync, rm } from 'node:fs';
+import { connect, createServer, type ListenOptions, type NetConnectOpts } from 'node:net';
 import { constants, networkInterfaces } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { HostAppJob } from '../../shared/protocol/host-app.ts';
 
-const { command, port, routes } = JSON.parse(process.argv[2] ?? '') as HostAppJob;
+const { command, port, routes, unreachable } = JSON.parse(process.argv[2] ?? '') as HostAppJob;
 const [POLL_MS, STORES_WITHIN_MS] = [50, 60_000];
 
 /** A reset stays a reset, because drivers treat it differently from a close. The command may have that address itself. */
-function forward(host: string, listen: number, target: NetConnectOpts): void {
+function forward(address: ListenOptions, target: NetConnectOpts): void {
   createServer({ allowHalfOpen: true, noDelay: true }, (client) => {
     const server = connect({ ...target, allowHalfOpen: true, noDelay: true });
     for (const [from, to] of [
@@ -21,7 +21,7 @@ function forward(host: string, listen: number, target: NetConnectOpts): void {
       from.on('error', () => (to.connecting || to.destroyed ? to.destroy() : to.resetAndDestroy())).pipe(to);
   })
     .on('error', () => undefined)
-    .listen(listen, host);
+    .listen(address);
 }
 
 async function untilListening(target: NetConnectOpts, deadlineMs = Infinity): Promise<void> {
@@ -39,7 +39,21 @@ async function untilListening(target: NetConnectOpts, deadlineMs = Infinity): Pr
 /** As the container's first process, this one inherits the orphans, which stay as zombies. */
 const hasOthers = (): boolean => readdirSync('/proc').some((pid) => Number(pid) > 1 && existsSync(`/proc/${pid}/exe`));
 
-for (const route of routes) for (const host of ['127.0.0.1', '::1']) forward(host, route.listen, route);
+const forwardLocal = (listen: number, target: NetConnectOpts): void =>
+  ['127.0.0.1', '::1'].forEach((host) => forward({ host, port: listen }, target));
+
+for (const route of routes) forwardLocal(route.listen, route);
+// The copy's name server counts each lookup that it refuses.
+for (const server of unreachable) {
+  const target = {
+    host: `${String(server)
+      .replace(/.*\/\W*/, '')
+      .replaceAll(/\W/g, '-')}.on-the-host.invalid`,
+    port: 1,
+  };
+  if (typeof server === 'number') forwardLocal(server, target);
+  else rm(server, { force: true }, () => forward({ path: server }, target));
+}
 const deadlineMs = Date.now() + STORES_WITHIN_MS;
 await Promise.all(routes.filter(({ isAwaited }) => isAwaited).map((route) => untilListening(route, deadlineMs)));
 
@@ -57,5 +71,6 @@ spawn(command, { shell: true, stdio: 'inherit' }).on('exit', (code, signal) => {
 if (port !== null) {
   await untilListening({ host: 'localhost', port });
   const addresses = Object.values(networkInterfaces()).flatMap((own) => own ?? []);
-  for (const { address, internal } of addresses) if (!internal) forward(address, port, { host: 'localhost', port });
+  for (const { address, internal } of addresses)
+    if (!internal) forward({ host: address, port }, { host: 'localhost', port });
 }

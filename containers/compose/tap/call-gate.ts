@@ -1,9 +1,9 @@
 /** Follows the calls that a container receives, and holds each write until its verdict (protocol/call-gate.ts). Pure. */
 import { EVERY_READ, type GatedCall, type GateEvent, type GateVerdict } from '../../shared/protocol/call-gate.ts';
-import { AGAIN, roleOf, type Position } from './call-positions.ts';
+import { AGAIN, keywordOf, roleOf, type Position } from './call-positions.ts';
 import { CallTrackers, type CallTracker } from './call-tracker.ts';
 import { textAt } from './decoders/decoder.ts';
-import { identityOf, keyFieldIn } from './decoders/http.ts';
+import { identityOf, keyFieldIn, steadyBodyOf } from './decoders/http.ts';
 import { memoize } from './decoders/memoize.ts';
 import { protocolOf } from './decoders/protocols.ts';
 import { connectionKeyOf } from './faults-core.ts';
@@ -242,7 +242,9 @@ export class CallGate {
   #endCalls({ open, request, tracker }: Connection, { isInTransaction = false, hasFailed = false } = {}): void {
     for (const id of open.splice(0)) {
       const identity = id === request?.id ? identityOf(request.text) : null;
+      const body = id === request?.id ? steadyBodyOf(request.text) : null;
       const details = {
+        ...(body && { content: hashOf(this.#salt, [body]) }),
         ...(identity && { hash: hashOf(this.#salt, identity) }),
         ...(identity && keyFieldIn(request?.text ?? '') && { hasKey: true as const }),
         ...(isInTransaction && { isInTransaction }),
@@ -265,6 +267,7 @@ export class CallGate {
     const content = role === 'read' || role === 'write' ? decoded : null;
     const session = sessionOf(protocol, text);
     const joins = content ? joinedTablesOf(protocol, content, text) : [];
+    const keyword = protocol === 'redis' && role === 'write' && keywordOf(commands[index] ?? '', text());
     const name = this.#digestOf(position.role + position.name.replace(AGAIN, ''));
     const isHeld = this.heldRead === EVERY_READ ? role === 'read' || role === 'begin' : name === this.heldRead;
     return {
@@ -284,6 +287,7 @@ export class CallGate {
       ...(content && leavesTransactionOpen(protocol, content, text) && { isInTransaction: true }),
       ...(session && { session: this.#digestOf(session) }),
       ...(joins.length > 0 && { joins }),
+      ...(keyword && { keyword }),
     };
   }
 }

@@ -56,6 +56,14 @@ export const AGAIN = ' again';
 /** Up to this size, one byte tells an encrypted BEGIN from a COMMIT. Longer calls vary with their values. */
 const EXACT_BYTES_MAX = 48;
 
+/** The first word of the key of this Redis command. A script's first key follows its text and the number of its keys. */
+export function keywordOf(command: string, payload: string): string | undefined {
+  const lines = payload.split('\r\n');
+  const index = lines.findIndex((line) => line.length === command.length && line.toUpperCase() === command);
+  const key = index < 0 ? undefined : lines[index + (/^(?:EVAL|FCALL)/.test(command) ? 6 : 2)];
+  return /^\{?([a-z_-]{1,32})(?![\w@])/i.exec(key ?? '')?.[1];
+}
+
 /** Whether the request only prepares the connection, a transaction or a statement. */
 export function isSetup(protocol: TapProtocol, decoded: DecodedRequests, index: number): boolean {
   if (decoded.isPreparation === true) return true;

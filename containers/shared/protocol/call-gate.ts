@@ -61,7 +61,15 @@ export type GatedCall = {
  */
 export type GateEvent = { atMs: number } & (
   | { type: 'call'; call: GatedCall }
-  | { type: 'ended'; id: number; hash?: string; content?: string; hasKey?: true; isInTransaction?: true; hasFailed?: true }
+  | {
+      type: 'ended';
+      id: number;
+      hash?: string;
+      content?: string;
+      hasKey?: true;
+      isInTransaction?: true;
+      hasFailed?: true;
+    }
   /** The caller has closed the connection of a call that is still held. */
   | { type: 'abandoned'; id: number }
   | { type: 'issued'; id: number; ids: string[] }

@@ -7,4 +7,6 @@ export type HostAppJob = {
   port: number | null;
   /** The project's published ports, at which the command expects its stores. It starts once the awaited ones accept connections. */
   routes: (RelayRoute & { isAwaited: boolean })[];
+  /** The ports and sockets of the host's other servers. A call to one fails as a call to the outside, and is counted as such. */
+  unreachable: (number | string)[];
 };

@@ -15,6 +15,8 @@ export type RowChange = {
   key: string[];
   /** The columns that a sequence fills, other than a key of one column. */
   serials?: string[];
+  /** For a key that expires, the longer of the times that it had left before and after the change. */
+  ttlMs?: number;
   before: Row | null;
   after: Row | null;
 };

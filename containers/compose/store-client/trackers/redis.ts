@@ -214,12 +214,14 @@ class RedisTracker implements Tracker {
     const old = before && (this.#baselineRows.get(before) ?? (await elementsOf(send, before)));
     if (before && old) this.#baselineRows.set(before, old);
     const [pattern = key] = this.#patternsIn(database).of([key]);
-    return changesOf(
+    const changes = changesOf(
       nameOf(pattern, database),
       key,
       { rows: old ?? [], expires: Boolean(before?.expiry) },
       { rows: after ? await elementsOf(send, after) : [], expires: Boolean(after?.expiry) },
     );
+    const endMs = Math.max(before?.expiry?.realMs ?? 0, after?.expiry?.realMs ?? 0);
+    return endMs === 0 ? changes : changes.map((change) => ({ ...change, ttlMs: endMs - Date.now() }));
   }
 
   /** Makes the present keys the baseline. */

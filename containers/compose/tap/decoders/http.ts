@@ -117,6 +117,13 @@ export function identityOf(request: string): string[] | null {
   return /^(?:PUT|DELETE) /.test(request) ? null : key ? [key[0]] : contentOf(request);
 }
 
+const GENERATED =
+  /\d{4}-\d\d-\d\d[ T+][\d:.%A]+|[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|\b[12]\d{9}(?:\d{3}){0,2}\b/gi;
+
+/** The body without its times and UUIDs. Null if it was not captured whole. */
+export const steadyBodyOf = (request: string): string | null =>
+  contentOf(request)?.[1]?.replaceAll(GENERATED, '') ?? null;
+
 /** A request's first line and body. Headers differ between attempts, in trace ids for example. */
 function contentOf(request: string): string[] | null {
   const headEnd = request.indexOf('\r\n\r\n') + 4;

@@ -26,7 +26,10 @@ import { saveBaseline, waysToPass, type BaselineOptions } from './resilience-bas
 
 export type OutputOptions = BaselineOptions & { report?: string; junit?: string; verbose?: true; json?: true };
 /** Returns the exit code. `run` is missing for a replay. */
-export type PrintReport = (report: ResilienceReport, run?: Pick<ResilienceRun, 'outputs' | 'offer'>) => ExitCode;
+export type PrintReport = (
+  report: ResilienceReport,
+  run?: Pick<ResilienceRun, 'outputs' | 'offer'> & { hasMetLimit: boolean },
+) => ExitCode;
 
 const WIDTH = 110;
 
@@ -38,10 +41,14 @@ export function reportPrinter(
 ): PrintReport {
   const shown = { command: terminal, missing, folder: path.join(process.cwd(), path.sep) };
   const { baseline: file = '', report: page, junit, json, verbose: isVerbose = false } = options;
-  return (report, { outputs, offer } = { outputs: {} }) => {
+  return (report, { outputs, offer, hasMetLimit } = { outputs: {}, hasMetLimit: false }) => {
     const { baseline, acceptsAll, remark } = saveBaseline(options, loaded, report);
     const comparison = baseline && compareWithBaseline(baseline, report);
-    const outcome = acceptsAll ? 'done' : outcomeOf(report, comparison);
+    const outcome = acceptsAll
+      ? report.end === 'stopped' && !hasMetLimit
+        ? 'inconclusive'
+        : 'done'
+      : outcomeOf(report, comparison, hasMetLimit);
     const unsent = (baseline?.requests ?? []).filter((one) => !report.requests?.some(({ request }) => request === one));
     const [worse = [], notCompared = [], added = []] = [
       comparison?.worse,
@@ -81,7 +88,8 @@ export function reportPrinter(
         ]
       : [text, ...offerLines(offer, report), ...(offer?.links.length && compared.length > 0 ? [''] : []), ...compared];
     ports.stdout(`${lines.join('\n')}\n`);
-    for (const line of [remark ?? [], waysToPass(report, comparison, outcome)].flat()) ports.stderr(`${line}\n`);
+    for (const line of [remark ?? [], waysToPass(report, comparison, outcome, file !== '')].flat())
+      ports.stderr(`${line}\n`);
     const gate = { report, outcome, comparison, remarks };
     if (junit !== undefined) withFile(junit, () => writeFileSync(junit, reportJunit(gate)));
     if (page !== undefined) {

@@ -19,6 +19,7 @@ import { learns, withLearned, type LearnOptions } from './resilience-learn.ts';
 import type { CopyRequest } from '#contract/copy-schema.ts';
 import { portOf } from '#core/compose/sandbox/copy/host-app.ts';
 import type { Shard } from '#core/compose/resilience/experiments/model/shards.ts';
+import type { Covered } from '#core/compose/resilience/experiments/model/write-row.ts';
 
 export type SandboxOptions = LearnOptions & {
   sandbox?: true;
@@ -31,8 +32,10 @@ export type SandboxOptions = LearnOptions & {
   reproduce?: string;
   faults?: AnyFault[];
   only: string[];
-  /** A baseline's requests. */
+  skip: string[];
+  /** A baseline's requests, and its checks that may wait. */
   preferred?: string[];
+  covered?: Covered;
 };
 
 /** Throws `bad-usage`. */
@@ -55,13 +58,13 @@ function shardOf({ shard: text }: SandboxOptions): Shard | undefined {
 
 /** Throws `bad-usage`. */
 export function checkSandboxOptions(options: SandboxOptions): void {
-  const { sandbox, inPlace, faults = [], only, write } = options;
+  const { sandbox, inPlace, faults = [], only, write, skip } = options;
   if (appOf(options) && inPlace) throwUsageError('--app runs only in a copy, so it cannot be used with --in-place');
   if (options.reproduce !== undefined && inPlace)
     throwUsageError('--reproduce tries its scripts on a copy, so it cannot be used with --in-place');
   parseCopies(options.copies);
   if (sandbox && inPlace) throwUsageError('use either --sandbox or --in-place');
-  if (inPlace && (write.length > 0 || !faults.every(isOutage))) throwUsageError(WRITES_NEED_COPY);
+  if (inPlace && (write.length + skip.length > 0 || !faults.every(isOutage))) throwUsageError(WRITES_NEED_COPY);
   if (shardOf(options) && (inPlace || faultsOf(options).sandbox?.faults.length === 0))
     throwUsageError('--shard divides the writes, and this run tests none');
   const ofWrites = faults.find((fault) => !isOutage(fault));
@@ -70,13 +73,13 @@ export function checkSandboxOptions(options: SandboxOptions): void {
 }
 
 export function faultsOf(options: SandboxOptions): Pick<ResilienceStart, 'faults' | 'sandbox'> {
-  const { inPlace, faults, write: writes, only, preferred } = options;
+  const { inPlace, faults, write: writes, skip: skipped, only, preferred, covered } = options;
   if (inPlace) return { faults: (faults ?? FAULT_NAMES).filter(isOutage) };
   const { ofWrites, underTraffic } = sandboxFaults(faults, only);
   const shard = shardOf(options);
   return {
     faults: (shard?.index ?? 1) === 1 ? underTraffic : [],
-    sandbox: { faults: ofWrites, writes, preferred, shard },
+    sandbox: { faults: ofWrites, writes, skipped, preferred, covered, shard },
   };
 }
 

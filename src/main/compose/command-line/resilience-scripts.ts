@@ -40,13 +40,14 @@ export async function writeScripts(
   folder: string,
 ): Promise<void> {
   for (const [index, finding] of findingsOf(report).entries()) {
-    if (signal.aborted || !finding.writes) continue;
+    if (!finding.writes) continue;
     const file = path.join(folder, scriptNameOf(finding));
     try {
       if (existsSync(file)) {
         stderr(`finding ${index + 1}: kept ${file}; delete it to get a new one\n`);
         continue;
       }
+      if (signal.aborted) throw new Error('the run was stopped; add --reproduce to the finding’s Check command');
       const result = await reproduce(clients, finding.key, signal);
       if ('reason' in result) throw new Error(englishText(result.reason));
       writeFileSync(file, result.script, { mode: 0o755, flag: 'wx' });

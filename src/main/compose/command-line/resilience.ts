@@ -36,6 +36,8 @@ import { filesNamedBy, readRequestOptions, servicesNamedIn } from './resilience-
 import { givingVerdict } from '../../shared/command-line/verdict-command.ts';
 import { checkOutputs, readAtMost, withFile } from '../../shared/command-line/user-files.ts';
 import { createScriptFolder, writeScripts } from './resilience-scripts.ts';
+import { limitTime, type TimeLimit } from './resilience-time-limit.ts';
+import { coveredBy } from '#core/compose/resilience/baseline/rotation.ts';
 
 type ResilienceArguments = OutputOptions &
   OutsideOptions &
@@ -97,6 +99,7 @@ export function addResilienceCommand(program: Command, act: RunAction): void {
       ).env('ORRERY_COPIES'),
     )
     .option('--write <pattern>', 'test only this write: "POST /orders/*/items"; repeatable', collectValues, [])
+    .option('--skip <pattern>', 'leave this write out; repeatable', collectValues, [])
     .option(
       '--expect <text>',
       'a write has succeeded only if its response contains this; repeatable',
@@ -104,7 +107,7 @@ export function addResilienceCommand(program: Command, act: RunAction): void {
       [],
     )
     .option('--arrival-timeout <duration>', 'how long to wait for the job of a write')
-    .option('--time <duration>', 'stop testing after this long, and report what was reached')
+    .option('--time <duration>', 'end the whole command within this time, and report what was reached')
     .option(
       '--shard <index/count>',
       'test only one part of the writes, such as 2/4; the first also tests under traffic',
@@ -163,7 +166,6 @@ const addOutputOptions = (command: Command): Command =>
     .option('--verbose', 'also list every check and every setting')
     .option('--json', 'print the report as JSON');
 
-const DAY_MS = 86_400_000;
 const REPLAYS_ALL = '--replay judges the whole recording, so it takes no option that changes a run';
 
 async function runOrReplay(
@@ -192,13 +194,13 @@ async function runOrReplay(
     return resilience(
       ports,
       parseProjectArgument(project ?? ''),
-      { ...options, preferred: baseline?.requests ?? [] },
+      { ...options, preferred: baseline?.requests ?? [], ...(baseline && { covered: coveredBy(baseline) }) },
       printerFor(options),
     );
   if (
     options.only.length + options.request.length + options.read.length + options.ignoreDestination.length > 0 ||
     learns(options) ||
-    options.expect.length > 0 ||
+    options.expect.length + options.skip.length > 0 ||
     options.rate !== undefined ||
     options.time !== undefined ||
     options.shard !== undefined ||
@@ -225,11 +227,6 @@ function parseArrivalTimeout(text: string | undefined): number | undefined {
   if (text === undefined) return undefined;
   const { data } = resilienceStart.shape.arrivalMs.safeParse(parseDuration(text));
   return data ?? throwUsageError('--arrival-timeout must be between 1s and 1h');
-}
-
-function parseTime(text: string | undefined): number | undefined {
-  const ms = text === undefined ? undefined : parseDuration(text);
-  return ms === undefined || (ms >= 1_000 && ms <= DAY_MS) ? ms : throwUsageError('--time must be between 1s and 24h');
 }
 
 function parseFaults(text: string): AnyFault[] {
@@ -291,8 +288,8 @@ async function resilience(
 ): Promise<ExitCode> {
   const { save } = options;
   createScriptFolder(options.reproduce);
-  const limitMs = parseTime(options.time);
-  using heartbeat = new Heartbeat(quietPorts, options.learn === true);
+  const limit = limitTime(quietPorts, options.time);
+  using heartbeat = new Heartbeat(limit.ports, options.learn === true);
   const { ports } = heartbeat;
   const settings = settingsOf(ports, options);
   const { requests, storeLogin, outside } = settings;
@@ -304,11 +301,11 @@ async function resilience(
     isOwn: boolean,
   ): Promise<ExitCode> => {
     const start = await startOf(client, settings, options, { isOwn, commandFailure });
-    const { run, failure } = await follow({ heartbeat, limitMs }, client, signal, await startOthers(start, others));
+    const { run, failure } = await follow({ heartbeat, limit }, client, signal, await startOthers(start, others));
     if (save !== undefined && run?.recording) withFile(save, () => copyFileSync(run.recording ?? '', save));
     if (failure === null) {
       hasReport = Boolean(run?.report);
-      const code = run?.report ? print(run.report, run) : EXIT.done;
+      const code = run?.report ? print(run.report, { ...run, hasMetLimit: limit.isReached() }) : EXIT.done;
       if (run?.report && options.reproduce)
         await writeScripts(
           ports,
@@ -348,13 +345,15 @@ async function resilience(
     : await inSandbox(ports, wanted, { ...options, storeLogin }, (copies, signal) => test(copies, signal, false));
   // If a signal stopped the run before it had a report, do not exit with success.
   if (hasReport || code !== EXIT.done) return code;
-  ports.stderr('Inconclusive: stopped before the first check.\n');
+  ports.stderr(
+    `Inconclusive: ${limit.isReached() ? `--time ${options.time} ended` : 'stopped'} before the first check.\n`,
+  );
   return EXIT.inconclusive;
 }
 
 /** Starts the run, prints its progress, and resolves with its last state. */
 async function follow(
-  { heartbeat, limitMs }: { heartbeat: Heartbeat; limitMs: number | undefined },
+  { heartbeat, limit }: { heartbeat: Heartbeat; limit: TimeLimit },
   client: Client,
   signal: AbortSignal,
   start: ResilienceStart,
@@ -363,22 +362,20 @@ async function follow(
   await client.call('resilience.start', start);
   const stop = (): void => void client.call('resilience.stop', undefined).catch(() => undefined);
   if (signal.aborted) stop();
-  const limit = limitMs === undefined ? undefined : AbortSignal.timeout(limitMs);
-  const endMs = Date.now() + (limitMs ?? Infinity);
-  for (const one of [signal, limit]) one?.addEventListener('abort', stop, { once: true });
+  signal.addEventListener('abort', stop, { once: true });
   const printProgress = progressPrinter(ports.stderr);
   let hasShownChanges = false;
   for await (const state of client.stream('resilience.follow', undefined, new AbortController().signal)) {
     if (state?.run?.changes && !hasShownChanges) ports.stderr(`${describeChanges(state.run.changes)}\n`);
     hasShownChanges ||= state?.run?.changes !== undefined;
     if (state?.progress) printProgress(state.progress);
-    heartbeat.follow(state?.progress ?? null, endMs);
+    heartbeat.follow(state?.progress ?? null, limit.stopsAtMs);
     if (state?.progress !== null) continue;
     // A stream may skip states, and the warnings about the user's requests explain a failure.
     const { notes: warnings = [], requests = [] } = state.run?.report ?? {};
     if (state.failure !== null)
       printProgress({ step: 'trying', trial: null, done: 0, of: 0, leftMs: 0, warnings, requests });
-    for (const one of [signal, limit]) one?.removeEventListener('abort', stop);
+    signal.removeEventListener('abort', stop);
     return state;
   }
   throw new ReportedError('disconnected', 'the run ended without a report');

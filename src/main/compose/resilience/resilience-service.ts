@@ -154,7 +154,7 @@ export class ResilienceService {
     signal: AbortSignal,
   ): Promise<void> {
     const client = this.#connect();
-    const previous = isFurtherCopy(start) ? null : (this.#state.value?.report ?? null);
+    const previous = isFurtherCopy(start) ? null : (this.#state.value?.report ?? (await this.#saved.latestOf(name)));
     const run: ResilienceRun = { report: null, recording: null, outputs: this.#state.value?.run?.outputs ?? {} };
     let [file, ending]: [RecordingFile | null, Partial<ResilienceState>] = [null, {}];
     const logTexts = new Map(Object.entries(run.outputs));

@@ -87,7 +87,9 @@ export async function namedWrites(
       reads: () => named.filter((one) => !isWrite(one.spec)),
       patterns,
       hasIdentity: Object.keys(spec.headers).some((name) => /idempotency/i.test(name)),
-      reason: reason ?? (isServed ? null : message('resilience.write.untested.failed', { status: response?.status ?? 'none' })),
+      reason:
+        reason ??
+        (isServed ? null : message('resilience.write.untested.failed', { status: response?.status ?? 'none' })),
     });
   }
   return writes;

@@ -25,6 +25,9 @@ import { isStoreLink } from '../result/coverage.ts';
 import { checksOf, REPORT_VERSION, type ResilienceReport } from '../result/report.ts';
 import { compareWrites, writeEntries, writeEntriesOf } from './write-entries.ts';
 import { certainFindingsOf, writesWithoutVerdict } from '../result/open-results.ts';
+import { WRITE_FAULTS } from '../recording/experiment-events.ts';
+import { unreachedChecksOf } from '../result/unreached.ts';
+import { dueOf } from './rotation.ts';
 
 /**
  * Raised by a release that finds more in an unchanged project. A baseline of an earlier revision cannot tell such a
@@ -45,6 +48,8 @@ const baselineFile = z.object({
   writes: writeEntries.optional(),
   /** The writes that had no verdict. */
   untested: z.array(z.string()).optional(),
+  /** By write, the faults with which the next run begins, because a run with a time limit has not reached them. */
+  due: z.record(z.string(), z.array(z.enum(WRITE_FAULTS))).optional(),
   /** Why single findings were accepted. Their weak spots are among the entries. */
   accepted: z.array(z.object({ id: z.string(), finding: z.string(), reason: z.string() })).optional(),
 });
@@ -75,6 +80,7 @@ export function baselineOf(report: ResilienceReport): Baseline {
     ...(report.services && { services: sectionOf(true) }),
     requests: (report.requests ?? []).map(({ request }) => request).toSorted(),
     ...(report.writes && { writes: writeEntriesOf(report.writes), untested: writesWithoutVerdict(report).toSorted() }),
+    ...dueOf(unreachedChecksOf(report)),
   };
 }
 
@@ -124,6 +130,8 @@ export type BaselineComparison = {
    * connection is between members of a replicated store.
    */
   excluded: number;
+  /** Number of baseline entries that the run did not reach before it was stopped. */
+  unreached: number;
   /**
    * Checks that are new since the baseline and found no weak spot. New checks with a weak spot are listed in `worse`, or in
    * `notCompared` if the baseline is outdated.
@@ -234,6 +242,8 @@ function compareStrictly(baseline: Baseline, report: ResilienceReport): Baseline
     if (said !== null) result.worse.push({ ...check, said });
     else if (!hasVerdict) result.added.push({ ...check, said: message('resilience.baseline.added') });
   }
+  const isTried = (key: string, fault: FaultName): boolean =>
+    checksOf(report).some(({ edge, cell }) => normalizeEdge(keyOf(edge)) === key && cell.fault === fault);
   const isSelected = edgeFilter(report.only ?? []);
   // A connection may have become a link within a replicated store, which is not tested.
   const storeLinks = new Set(
@@ -245,6 +255,7 @@ function compareStrictly(baseline: Baseline, report: ResilienceReport): Baseline
       const said = whyNotCompared(report, normalizeEdge(key), fault);
       if (!report.faults.includes(fault) || !isSelected(subject) || storeLinks.has(normalizeEdge(key)))
         result.excluded += 1;
+      else if (said !== null && report.end === 'stopped' && !isTried(normalizeEdge(key), fault)) result.unreached += 1;
       else if (said !== null) result.notCompared.push({ edge: key, fault, said });
     }
   }
@@ -264,14 +275,14 @@ function whyNotCompared(report: ResilienceReport, key: string, fault: FaultName)
 
 /** Summarizes a comparison, such as "Nothing is worse than base.json; checks compared: 4; could not be compared: 2". */
 export function describeComparison(
-  { compared, worse, notCompared, excluded, added, unconfirmed, open, isOutdated }: BaselineComparison,
+  { compared, worse, notCompared, excluded, unreached, added, unconfirmed, open, isOutdated }: BaselineComparison,
   file: string,
 ): ResilienceMessage[] {
   const kind = worse.length > 0 ? 'worse' : compared === 0 ? 'nothing' : open > 0 ? 'open' : 'same';
-  const counts = { 'not-compared': notCompared.length, excluded, new: added.length };
+  const counts = { 'not-compared': notCompared.length, unreached, excluded, new: added.length };
   return [
     message(`resilience.comparison.${kind}`, { file, compared, count: worse.length, open }),
-    ...(['not-compared', 'excluded', 'new'] as const).flatMap((name) =>
+    ...(['not-compared', 'unreached', 'excluded', 'new'] as const).flatMap((name) =>
       counts[name] === 0 ? [] : message(`resilience.comparison.${name}`, { count: counts[name] }),
     ),
     ...unconfirmed.flatMap(({ edge, fault, reason }) => [

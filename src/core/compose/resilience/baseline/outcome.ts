@@ -22,12 +22,11 @@ const isEmptyShard = ({ sandbox, writes = [], faults, end }: ResilienceReport): 
   writes.length > 0 &&
   writes.every(isExcluded);
 
-/** Whether a run has tested what it was asked to, so that it can become a baseline. */
-export function isComplete(report: ResilienceReport): boolean {
+/** Whether a run can vouch for the checks that it has reached, so that it can become a baseline. */
+export function isSound(report: ResilienceReport): boolean {
   const { end, requests = [], unobserved = [], writes = [], sandbox } = report;
   return !(
     hasFailed(report) ||
-    end === 'stopped' ||
     end === 'aborted' ||
     coverageOf(report).judged === 0 ||
     // A request that got no response, or whose credentials were rejected, has tested nothing.
@@ -41,8 +40,15 @@ export function isComplete(report: ResilienceReport): boolean {
   );
 }
 
-/** Without a baseline, `comparison` is null: no weak spot is accepted, and no write without a verdict is known. */
-export function outcomeOf(report: ResilienceReport, comparison: BaselineComparison | null): Outcome {
+/**
+ * Without a baseline, `comparison` is null: no weak spot is accepted, and no write without a verdict is known. With one, a run
+ * that `hasMetLimit` of time passes on the checks that it has reached.
+ */
+export function outcomeOf(
+  report: ResilienceReport,
+  comparison: BaselineComparison | null,
+  hasMetLimit = false,
+): Outcome {
   if (hasFailed(report) || (comparison?.worse ?? certainFindingsOf(report)).length > 0) return 'failed';
   if (isEmptyShard(report)) return 'done';
   // A smoke test that has failed may not have reached all of its writes. A baseline knows them.
@@ -50,6 +56,8 @@ export function outcomeOf(report: ResilienceReport, comparison: BaselineComparis
     comparison === null
       ? writesWithoutVerdict(report).length + unconfirmedIn(report).length > 0 ||
         ['no-store', 'command-failed'].some((name) => hasNote(report, `write.${name}`))
-      : comparison.notCompared.length + comparison.untested.length > 0 || comparison.compared === 0;
-  return hasGaps || !isComplete(report) ? 'inconclusive' : 'done';
+      : comparison.notCompared.length + comparison.untested.length > 0 ||
+        comparison.compared + (hasMetLimit ? comparison.added.length : 0) === 0;
+  const isCutShort = report.end === 'stopped' && !(hasMetLimit && comparison !== null);
+  return hasGaps || isCutShort || !isSound(report) ? 'inconclusive' : 'done';
 }

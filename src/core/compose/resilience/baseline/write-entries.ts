@@ -5,6 +5,7 @@ import {
   hasLostVerdict,
   hasVerdict,
   isExcluded,
+  isFinished,
   isStillCause,
   TRIGGERS,
   type Cause,
@@ -104,7 +105,7 @@ export function withPresentLabels(entries: WriteEntries, rows: readonly WriteRow
   );
 }
 
-export function compareWrites(entries: WriteEntries | undefined, { writes = [], sandbox }: ResilienceReport) {
+export function compareWrites(entries: WriteEntries | undefined, { writes = [], sandbox, end }: ResilienceReport) {
   const earlier: EarlierWrite[] = Object.entries(withPresentLabels(entries ?? {}, writes)).map(
     ([request, { changes, faults }]) => ({
       request,
@@ -112,12 +113,15 @@ export function compareWrites(entries: WriteEntries | undefined, { writes = [], 
       cells: WRITE_FAULTS.flatMap((fault) => (faults[fault] ? { fault, weaknesses: faults[fault] } : [])),
     }),
   );
-  const result = { compared: 0, excluded: 0, worse: [] as Difference[], added: [] as Difference[] };
+  const result = { compared: 0, excluded: 0, unreached: 0, worse: [] as Difference[], added: [] as Difference[] };
   const notCompared: Difference[] = [];
   const newRaces = newRacesIn(writes, earlier);
   for (const { request, cells } of writes) {
     const before = earlier.find((one) => one.request === request)?.cells ?? [];
     const known = before.flatMap(({ weaknesses }) => weaknesses);
+    for (const { fault, provisional = [] } of cells)
+      if (provisional.some((one) => !known.some((old) => isStillCause(one, old))))
+        notCompared.push({ edge: request, fault, said: message('resilience.write.provisional') });
     for (const { fault, weaknesses } of cells.filter(hasVerdict)) {
       const listed = before.find((cell) => cell.fault === fault);
       const isListed = listed !== undefined;
@@ -147,10 +151,15 @@ export function compareWrites(entries: WriteEntries | undefined, { writes = [], 
       const hasMoved = row?.reason === undefined && row && !cell && weaknesses.length === 0 && meetsFewWrites(fault);
       if ((row && isExcluded(row)) || sandbox?.faults.includes(fault) === false || isNarrowed || hasMoved)
         result.excluded += 1;
+      else if (end === 'stopped' && row && !row.reason && !(cell && (isFinished(cell) || hasVerdict(cell))))
+        result.unreached += 1;
       else if (cell === undefined || hasLostVerdict(cell))
         notCompared.push({
           ...check,
-          said: cell?.said[0] ?? row?.reason ?? message(`resilience.write.${row ? 'unfinished' : 'gone'}`),
+          said:
+            cell?.said[0] ??
+            row?.reason ??
+            message(`resilience.write.${row ? 'unfinished' : 'gone'}`, { names: 'none' }),
         });
       else if (gone)
         notCompared.push({ ...check, said: message('resilience.write.unconfirmed.places', { names: gone }) });

@@ -85,6 +85,7 @@ export class Notes {
       isInForce,
       calls,
       changes: this.values.encode(rows, { ...circumstances, statuses }),
+      expiring: this.values.encodeExpiring(rows, 0),
       ...(shown && { shown: this.values.encode(shown) }),
       ...(interim && { interim: this.values.encode(interim) }),
       lateMs: 0,

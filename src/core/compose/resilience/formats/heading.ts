@@ -32,6 +32,11 @@ export const unconfirmedLine = ({ edge, fault, was, reason }: Unconfirmed): stri
 /** What became of the weak spots of the run before. */
 export const retestLines = (report: ResilienceReport): string[] => [
   ...fixesOf(report).map(fixLine),
+  ...(report.writes ?? []).flatMap(({ request, cells }) =>
+    cells.flatMap(({ fault, cleared }) =>
+      cleared ? `Partly fixed: ${request}, ${fault}: it no longer shows when ${joinMessages(cleared)}.` : [],
+    ),
+  ),
   ...unconfirmedIn(report).map(unconfirmedLine),
   ...untestedFindingsOf(report)
     .filter(({ writes }) => !unconfirmedIn(report).some(({ edge }) => writes?.requests.includes(edge.from)))

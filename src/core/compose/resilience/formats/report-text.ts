@@ -67,9 +67,9 @@ function aligned(table: readonly string[][]): string[] {
   );
 }
 
-function writeLines(report: ResilienceReport, { width, isVerbose }: TextOptions): string[] {
+function writeLines(report: ResilienceReport, { width, isVerbose, outputs }: TextOptions): string[] {
   const rows = aligned(writeTable(report));
-  const checks = signLines(report, isVerbose).map((line) => wrap('', `${line}.`, width, 2));
+  const checks = signLines(report, isVerbose, outputs).map((line) => wrap('', `${line}.`, width, 2));
   return rows.length === 0 ? [] : [...rows, WRITE_LEGEND, ...(checks.length === 0 ? [] : ['', ...checks])];
 }
 

@@ -1,9 +1,17 @@
 /** The table of a sandbox's writes in English, which the terminal, Markdown and HTML share. Pure. */
 import { listOf } from '../experiments/model/names.ts';
-import { isExcluded, isUnconfirmed, type WriteCell, type WriteRow } from '../experiments/model/write-row.ts';
+import {
+  isExcluded,
+  isUnconfirmed,
+  suspicionOf,
+  type WriteCell,
+  type WriteRow,
+} from '../experiments/model/write-row.ts';
 import type { WriteFault } from '../recording/experiment-events.ts';
 import type { ResilienceReport } from '../result/report.ts';
 import { englishText, joinMessages } from '../texts/texts.ts';
+import { isUnreached } from '../result/unreached.ts';
+import type { LogTexts } from '../logs/circumstances.ts';
 
 type State = WriteCell['state'];
 
@@ -28,19 +36,32 @@ export const changesText = ({ changes, reason }: WriteRow): string =>
         TABLES_NAMED_MAX,
       );
 
-/** The first row is the head. Writes that the user did not choose are left out. */
-export function writeTable({ writes = [], sandbox }: ResilienceReport): string[][] {
+/** The first row is the head. Writes that the user did not choose are left out, and a note names those that were not reached. */
+export function writeTable(report: ResilienceReport): string[][] {
+  const { writes = [], sandbox } = report;
   const faults = sandbox?.faults ?? [];
   const rows = writes
-    .filter((row) => !isExcluded(row))
+    .filter((row) => !isExcluded(row) && !isUnreached(report, row))
     .map((row) => [row.request, ...faults.map((fault) => signOf(row, fault)), changesText(row)]);
   return rows.length === 0 ? [] : [['Write', ...faults, 'Changes'], ...rows];
 }
 
 /** A line for each reason of the checks in this state. */
-export function writeCheckLines({ writes = [] }: Pick<ResilienceReport, 'writes'>, state: State): string[] {
+export function writeCheckLines(
+  { writes = [] }: Pick<ResilienceReport, 'writes'>,
+  state: State,
+  outputs: LogTexts = {},
+): string[] {
+  const textsOf = (cell: WriteCell): string[] => {
+    const log = (cell.log ?? []).flatMap(
+      ({ key, source = '', code = '' }) => `${source} ${outputs[key] ?? code}`.trim() || [],
+    );
+    const suspected = (cell.provisional ?? []).map((weakness) => joinMessages(suspicionOf(weakness)));
+    if (state === 'unclear' && suspected.length > 0) return suspected;
+    return cell.state === state ? [[writeCellText(cell), ...log.slice(0, 1)].join('; log: ')] : [];
+  };
   const checks = writes.flatMap(({ request, cells }) =>
-    cells.flatMap((cell) => (cell.state === state ? { request, text: `${cell.fault}: ${writeCellText(cell)}` } : [])),
+    cells.flatMap((cell) => textsOf(cell).map((text) => ({ request, text: `${cell.fault}: ${text}` }))),
   );
   return [...Map.groupBy(checks, ({ text }) => text)].map(
     ([text, same]) => `${listOf(same.map(({ request }) => request))}, ${text}`,
@@ -48,7 +69,7 @@ export function writeCheckLines({ writes = [] }: Pick<ResilienceReport, 'writes'
 }
 
 /** What the signs of the table do not say. The others are findings, or passes, unless `isVerbose`. */
-export const signLines = (report: Pick<ResilienceReport, 'writes'>, isVerbose = false): string[] =>
+export const signLines = (report: Pick<ResilienceReport, 'writes'>, isVerbose = false, outputs?: LogTexts): string[] =>
   (Object.keys(SIGNS) as State[])
     .filter((state) => isVerbose || state === 'review' || state === 'unclear')
-    .flatMap((state) => writeCheckLines(report, state).map((line) => `${SIGNS[state]} ${line}`));
+    .flatMap((state) => writeCheckLines(report, state, outputs).map((line) => `${SIGNS[state]} ${line}`));

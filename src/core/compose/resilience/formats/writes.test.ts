@@ -59,17 +59,18 @@ test('a weak spot fails a run without a baseline', () => {
 test('a stopped run names what it has not reached', () => {
   const notes = new Notes([{ request: 'POST /a', appended: [] }], { faults: ['cut', 'twice'] });
   notes.record({ type: 'ended', atMs: 1, end: 'stopped', leftWorking: null });
-  expect(reportText(replay(notes.events), { width: 200 })).toContain('Not reached: cut, twice of POST /a');
+  expect(reportText(replay(notes.events), { width: 200 })).toContain('1 write was not reached: POST /a');
 });
 
 test('a comparison does not say that a stopped run has missed a write that it saw', () => {
   const baseline = readBaseline(new TextEncoder().encode(baselineText(reportOf())), 'b');
   const notes = new Notes([{ request: REQUESTS[0] ?? '', appended: [] }], { faults: ['cut'] });
   notes.record({ type: 'ended', atMs: 1, end: 'stopped', leftWorking: null });
-  const { notCompared } = compareWithBaseline(baseline, replay(notes.events));
+  const { notCompared, unreached } = compareWithBaseline(baseline, replay(notes.events));
+  expect(unreached).toBe(1);
   expect(
     [REQUESTS[0], REQUESTS[1]].map((request) => notCompared.find(({ edge }) => edge === request)?.said.text),
-  ).toEqual(['resilience.write.unfinished', 'resilience.write.gone']);
+  ).toEqual([undefined, 'resilience.write.gone']);
 });
 
 test('the headline counts the tested writes, unless only outages were selected', () => {

@@ -206,6 +206,8 @@ export const recordedEvent = z.discriminatedUnion('type', [
     /** The tables of sessions and caches. */
     shortLived: z.array(z.string()).exactOptional(),
   }),
+  /** An experiment that has ended before its long wait. It is repeated with that, unless the run is stopped. */
+  event('provisional', experimentFields),
   event('write-tested', { write: z.number(), fault: z.enum(WRITE_FAULTS) }),
   /** Its experiments can show a defect, but not that it has none. */
   event('write-unclear', { write: z.number(), reason: note }),

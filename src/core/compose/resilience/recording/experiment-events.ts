@@ -95,6 +95,10 @@ const call = z.object({
   /** The tables that it uses beside that of its command. `*` stands for any, as in a view. */
   joins: z.array(text).exactOptional(),
   hash: text.exactOptional(),
+  /** Equal for HTTP calls with the same body, apart from its times and UUIDs. */
+  content: text.exactOptional(),
+  /** The first word of the key that it writes in Redis. */
+  keyword: text.exactOptional(),
   /** The ids in its response that its request did not have. */
   issued: z.array(number).exactOptional(),
   /** A value from its response that the write has stored, such as the id of a charge. */
@@ -187,6 +191,9 @@ export type Action = NonNullable<ExperimentPlan['action']>;
 
 export const meetsFewWrites = (fault: WriteFault): boolean => Object.values<WriteFault>(OUTAGES).includes(fault);
 
+/** The other faults are chosen among all writes. */
+export const concernsOneWrite = (fault: WriteFault): boolean => fault !== 'pair' && !meetsFewWrites(fault);
+
 export const outageOf = ({ action }: Pick<ExperimentPlan, 'action'>): Outage | undefined =>
   action && (OUTAGES as Partial<Record<Action['type'], Outage>>)[action.type];
 
@@ -199,6 +206,8 @@ const experiment = plan.extend({
   isInForce: z.boolean(),
   /** The second write did not end while the first was held. */
   isBlocked: flag,
+  /** Under `hang`, the caller was still waiting when its call was delivered. */
+  isStillWaiting: flag,
   /** A service has exited by itself, and has been started again. */
   hasCrashed: flag,
   /** After an `error`, its transaction has stayed open and broken the next request. */
@@ -207,6 +216,12 @@ const experiment = plan.extend({
   /** For a hold, the writes and the reads of the changed tables, as they were served. `side` is missing where either request may have made it. */
   order: z.array(z.object({ to: text, command: text, side: z.literal([1, 2]).exactOptional() })).exactOptional(),
   changes: z.array(change),
+  /** The changes of keys that expire, but outlive the longest wait. */
+  expiring: z.array(change).exactOptional(),
+  /** The new entries of key stores that held a future time, with that time counted from the last response. */
+  scheduled: z.array(z.object({ place: text, dueMs: number })).exactOptional(),
+  /** After a long wait, the stores that nothing has called during most of it. */
+  silent: z.array(text).exactOptional(),
   /** The changes just before the held job, or the held follow-up, was released. */
   interim: z.array(change).exactOptional(),
   /** The outcome before the stopped workers were started, if they were. */

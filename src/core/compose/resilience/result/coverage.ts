@@ -6,7 +6,7 @@ import { hasVerdict, type WriteCell } from '../experiments/model/write-row.ts';
 import { isStoredCount } from '../legacy/migrate-recording.ts';
 import { formatRoundedMs, message, type ResilienceMessage } from '../message.ts';
 import { CONNECTION_FAULTS, type AnyFault, type FaultName } from '../recording/events.ts';
-import { WRITE_FAULTS } from '../recording/experiment-events.ts';
+import { meetsFewWrites, WRITE_FAULTS } from '../recording/experiment-events.ts';
 import { isInconclusive, unseenIn } from '../claims/cell.ts';
 import { causesOf } from './causes.ts';
 import { unconfirmedIn } from './comparison.ts';
@@ -15,6 +15,7 @@ import { writeFindingsOf } from './write-findings.ts';
 import type { Untested } from '../planning/plan.ts';
 import { englishText, joinMessages } from '../texts/texts.ts';
 import type { Finding } from './finding.ts';
+import { unreachedChecksOf, type WriteCheck } from './unreached.ts';
 
 /**
  * How many checks the report covers. `checks` is the total: one for each known connection or caller, and each fault
@@ -125,12 +126,20 @@ export function untestedFindingsOf({ writes, sandbox }: ResilienceReport): Findi
   return writeFindingsOf(sandbox?.earlier).filter(({ key }) => !shown.has(key));
 }
 
+/** An outage counts once, because it is not known how many writes it would have met. */
+function unbegunChecksOf(report: ResilienceReport): number {
+  const hasCell = ({ request, fault }: WriteCheck): boolean =>
+    report.writes?.some((row) => row.request === request && row.cells.some((cell) => cell.fault === fault)) === true;
+  const unbegun = unreachedChecksOf(report).filter((check) => !hasCell(check));
+  return new Set(unbegun.map(({ request, fault }) => (meetsFewWrites(fault) ? fault : `${request} ${fault}`))).size;
+}
+
 function verdictParts(report: ResilienceReport, hasOpen: boolean): ResilienceMessage[] {
   const { checks, judged, skipped } = coverageOf(report);
   const [causes, ran, planned] = [
     [...writeFindingsOf(report.writes), ...causesOf(report)],
     checksOf(report).length + writeChecksOf(report).length,
-    checks - skipped,
+    checks - skipped + unbegunChecksOf(report),
   ];
   const writes = writesTested(report);
   if (judged === 0 && writes.length > 0) return writes;

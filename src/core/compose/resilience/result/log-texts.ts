@@ -14,13 +14,13 @@ export function logTextsOf(
       ...weaknesses.flatMap(({ circumstances }) => circumstances?.log ?? []),
       ...strips.flatMap(({ calls }) => calls.flatMap(({ log }) => log)),
     ]);
-  const ofWrites = reports
-    .flatMap(knownWrites)
-    .flatMap(({ cells }) => cells.flatMap(({ weaknesses }) => weaknesses))
+  const cells = reports.flatMap(knownWrites).flatMap((row) => row.cells);
+  const ofWrites = cells
+    .flatMap(({ weaknesses }) => weaknesses)
     .flatMap(({ log, differences, runMs }) => [
       ...log.map(({ key }) => key),
       ...valueIdsIn(differences).map((id) => valueKey(runMs, id)),
     ]);
-  const keys = new Set([...lines.map(({ key }) => key), ...ofWrites]);
+  const keys = new Set([...[...lines, ...cells.flatMap(({ log = [] }) => log)].map(({ key }) => key), ...ofWrites]);
   return Object.fromEntries([...texts].filter(([key]) => keys.has(key)));
 }

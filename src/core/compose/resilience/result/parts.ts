@@ -4,10 +4,10 @@ import type { WriteRow } from '../experiments/model/write-row.ts';
 import { message, type ResilienceMessage } from '../message.ts';
 import type { WriteFault } from '../recording/experiment-events.ts';
 import type { ResilienceReport } from './report.ts';
-import { unreachedIn } from './sandbox-report.ts';
+import { unreachedNotesOf } from './unreached.ts';
 
 /** The notes that list the requests of one copy. */
-const LISTS = ['failing', 'stranded', 'one-client', 'one-user', 'unrestored', 'fixed-limit'];
+const LISTS = ['stranded', 'one-client', 'one-user', 'unrestored', 'fixed-limit'];
 const isList = ({ text }: ResilienceMessage): boolean => LISTS.some((name) => text === `resilience.write.${name}`);
 
 function combineNotes(notes: readonly ResilienceMessage[]): ResilienceMessage[] {
@@ -41,7 +41,9 @@ export function combineParts(first: ResilienceReport, others: readonly Resilienc
   const ends = parts.map((part) => part.end);
   const end = ([undefined, 'aborted', 'stopped', 'complete'] as const).find((one) => ends.includes(one));
   const writes = [...rows.values()].flatMap((same) => combineRows(same, faults));
-  const notes = parts.flatMap((part) => part.notes).filter(({ text }) => text !== 'resilience.write.unreached');
+  const notes = parts
+    .flatMap((part) => part.notes)
+    .filter(({ text }) => !text.startsWith('resilience.write.unreached'));
   const { end: _, ...rest } = first;
   return {
     ...rest,
@@ -52,6 +54,6 @@ export function combineParts(first: ResilienceReport, others: readonly Resilienc
       ...first.sandbox,
       experiments: parts.reduce((sum, { sandbox }) => sum + (sandbox?.experiments ?? 0), 0),
     },
-    notes: [...combineNotes(notes), ...(end === 'stopped' ? unreachedIn(writes, faults) : [])],
+    notes: [...combineNotes(notes), ...unreachedNotesOf({ ...(end && { end }), writes, sandbox: first.sandbox })],
   };
 }

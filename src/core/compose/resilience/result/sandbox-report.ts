@@ -1,28 +1,13 @@
 /** Adds the results of a sandbox's experiments to a report. Pure. */
 import { Experiments } from '../experiments/judge/experiments.ts';
 import { writeRowsOf } from '../experiments/report/write-results.ts';
-import { listOf } from '../experiments/model/names.ts';
-import type { WriteRow } from '../experiments/model/write-row.ts';
-import { message, type ResilienceMessage } from '../message.ts';
-import { meetsFewWrites, type WriteFault } from '../recording/experiment-events.ts';
+import type { ResilienceMessage } from '../message.ts';
 import type { EventOf, RecordedEvent } from '../recording/events.ts';
 import { isDataUntested, REPORT_VERSION, type ResilienceReport } from './report.ts';
+import { unreachedNotesOf } from './unreached.ts';
 
 /** Each part of a run names the hosts that it could not reach. */
 const isBlocked = ({ text }: ResilienceMessage): boolean => text === 'resilience.copy.blocked';
-
-/** An outage meets only some writes, so it is named only if it has met none. */
-export function unreachedIn(rows: readonly WriteRow[], faults: readonly WriteFault[]): ResilienceMessage[] {
-  const chosen = rows.filter(({ reason }) => reason === undefined);
-  const lists = faults.flatMap((fault) => {
-    const left = chosen.filter(({ cells }) => cells.every((cell) => cell.fault !== fault));
-    const names = listOf(left.map(({ request }) => request));
-    return left.length >= (meetsFewWrites(fault) ? Math.max(1, chosen.length) : 1) ? { fault, names } : [];
-  });
-  return [...Map.groupBy(lists, ({ names }) => names)].map(([names, same]) =>
-    message('resilience.write.unreached', { fault: same.map(({ fault }) => fault).join(', '), names }),
-  );
-}
 
 /** Marks a run under traffic as one that tested a copy. */
 export const onCopy = (report: ResilienceReport): ResilienceReport => ({
@@ -58,7 +43,8 @@ export class SandboxAssessment {
     const own = { faults: [], rows: [], services: [], ...(this.#ended && { end: this.#ended.end, leftWorking: null }) };
     const writes = experiments === null ? [] : writeRowsOf(experiments, startedAtMs);
     const { faults = [], shard } = experiments?.setting ?? {};
-    const unreached = this.#ended?.end === 'stopped' ? unreachedIn(writes, faults) : [];
+    const sandbox = { faults, experiments: experiments?.all.length ?? 0, ...(shard && { shard }) };
+    const unreached = unreachedNotesOf({ ...own, writes, sandbox });
     return {
       version: REPORT_VERSION,
       project,
@@ -66,7 +52,7 @@ export class SandboxAssessment {
       startedAtMs,
       tookMs: nowMs - startedAtMs,
       writes,
-      sandbox: { faults, experiments: experiments?.all.length ?? 0, ...(shard && { shard }) },
+      sandbox,
       notes: [...this.#notes.values(), ...unreached, ...(traffic ? onCopy(traffic).notes : []).filter(applies)],
     };
   }

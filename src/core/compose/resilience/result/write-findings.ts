@@ -7,6 +7,7 @@ import { listOf } from '../experiments/model/names.ts';
 import {
   familyOf,
   isSameCause,
+  routeOf,
   withoutNumber,
   type WriteRow,
   type WriteWeakness,
@@ -25,18 +26,24 @@ const [REQUESTS_NAMED_MAX, WHENS_MAX] = [6, 3];
 const rankOf = ({ kind, isShared, loser }: WriteWeakness): number =>
   3 * Number(isShared === true) + (loser ? 2 : Number(kind === 'partial-write'));
 
+/** A call that fails is commoner, so that describes a finding first. */
+const losesResponse = ({ when }: WriteWeakness): boolean => when.text === 'resilience.write.when.cut-after';
+
 const advises = ({ remedy }: Sighting, ...names: string[]): boolean =>
   names.some((name) => remedy.text === `resilience.write.fix.${name}`);
 
 /** MongoDB and SQLite have no locking read. Only MongoDB's commands are spelled like this. */
-function otherLockOf(one: Sighting): ResilienceMessage[] {
+function remedyForStore(one: Sighting): ResilienceMessage {
   const isToMongo = /^(?:insert|update|delete|findAndModify|bulkWrite|commitTransaction)\b/.test(
     String(one.when.values?.['command']),
   );
+  const addsDocument = one.differences.every(({ op, type }) => op === 'insert' && type === 'extra');
+  if (isToMongo && addsDocument && advises(one, 'update', 'duplicate', 'apart'))
+    return message('resilience.write.fix.document-duplicate');
   const lock = isInProcess(one.edge) ? 'sqlite' : isToMongo && 'document';
   return lock && advises(one, 'count', 'update', 'apart', 'pair', 'orphan')
-    ? [message(`resilience.write.fix.${lock}-lock`)]
-    : [];
+    ? message(`resilience.write.fix.${lock}-lock`)
+    : one.remedy;
 }
 
 const waiterOf = ({ requests, trigger }: Sighting): string | undefined =>
@@ -199,7 +206,7 @@ export function groupedByCause(rows: readonly WriteRow[]): [Sighting, ...Sightin
       fault: one.fault,
       own: one.own,
     }))
-    .toSorted((a, b) => rankOf(a) - rankOf(b));
+    .toSorted((a, b) => rankOf(a) - rankOf(b) || Number(losesResponse(a)) - Number(losesResponse(b)));
   const causes: [Sighting, ...Sighting[]][] = [];
   for (const sighting of sightings) {
     const cause = causes.find((group) => group.some((other) => SAME_CAUSE.some((holds) => holds(sighting, other))));
@@ -215,9 +222,19 @@ function harmsIn([first, ...others]: readonly [Sighting, ...Sighting[]]): Resili
   return [worse, first].flatMap((one) => (one && harmOf(one)) ?? []);
 }
 
+/** It must be the same in a run of one write and one fault, and with another smoke test. */
+const keyOf = ({ kind, places, requests, trigger }: Sighting): string =>
+  [familyOf({ kind }), ...places, ...(trigger ? [trigger] : []), ...new Set(requests.map(routeOf).toSorted())].join(
+    ' ',
+  );
+
 export function writeFindingsOf(rows: readonly WriteRow[] = []): Finding[] {
+  const keys: string[] = [];
   return groupedByCause(rows).map((group) => {
-    const [{ kind, places, requests, said, remedy, log, differences, runMs, edge, isShared, isInJob, trigger }] = group;
+    const [{ kind, places, requests, said, log, differences, runMs, edge, isShared }] = group;
+    const key = keyOf(group[0]);
+    const namesakes = keys.filter((earlier) => earlier === key).length;
+    keys.push(key);
     const setup = group[0].setup && message(`resilience.write.setup.${group[0].setup}`);
     const unusual = group[0].isUnusual && message('resilience.write.seen.unusual');
     const all = [...new Set(group.flatMap((one) => one.requests))];
@@ -227,12 +244,7 @@ export function writeFindingsOf(rows: readonly WriteRow[] = []): Finding[] {
     const faults = WRITE_FAULTS.filter((fault) => group.some((one) => one.fault === fault));
     const also = message('resilience.write.seen.also', { names: listOf(others, REQUESTS_NAMED_MAX) });
     return {
-      key: [
-        familyOf({ kind }),
-        ...places,
-        ...(trigger ? [trigger] : []),
-        ...(kind === 'race' && !isShared ? requests : [isShared, isInJob, operationsOf(group[0])]),
-      ].join(' '),
+      key: namesakes === 0 ? key : `${key} ${namesakes + 1}`,
       kind,
       title: message(`resilience.title.${kind}`),
       isToReview: false,
@@ -245,7 +257,7 @@ export function writeFindingsOf(rows: readonly WriteRow[] = []): Finding[] {
         places,
         differences,
         runMs,
-        isShared: isShared === true,
+        isShared: isShared === true && !group.some(({ holdsJobs }) => holdsJobs),
         harm: harmsIn(group),
         order: group[0].order ?? [],
       },
@@ -255,7 +267,7 @@ export function writeFindingsOf(rows: readonly WriteRow[] = []): Finding[] {
         .flatMap(([one]) => one?.when ?? []),
       log,
       logNotes: [],
-      fix: [remedy, ...otherLockOf(group[0])],
+      fix: [remedyForStore(group[0])],
       settings: [],
       moreSettings: [],
       strips: [],

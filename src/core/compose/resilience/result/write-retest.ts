@@ -9,12 +9,13 @@ import {
   type Conditions,
   type WriteCell,
   type WriteRow,
+  type WriteWeakness,
 } from '../experiments/model/write-row.ts';
 import { message, type ResilienceMessage } from '../message.ts';
 import type { Fix, Unconfirmed } from './fix.ts';
 import type { ResilienceReport } from './report.ts';
 
-type Earlier = Cause & Partial<Conditions>;
+type Earlier = Cause & Partial<Conditions & Pick<WriteWeakness, 'when' | 'points'>>;
 /** What a retest needs to know of an earlier run, or of a baseline. */
 export type EarlierWrite = {
   request: string;
@@ -96,6 +97,18 @@ function isSameSpot(a: Earlier, b: Earlier): boolean {
   return isStillCause(a, b) && (a.kind !== 'race' || racersOf(a) === racersOf(b));
 }
 
+const pointsOf = ({ points, when }: Earlier): ResilienceMessage[] => points ?? (when ? [when] : []);
+
+/** The faults at which a weak spot that is still there no longer shows. */
+function clearedIn({ fault, weaknesses, doubt }: WriteCell, before: EarlierWrite['cells']): ResilienceMessage[] {
+  const shown = new Set(weaknesses.flatMap(pointsOf).map((point) => JSON.stringify(point)));
+  return before
+    .flatMap((cell) => (cell.fault === fault && !doubt ? cell.weaknesses : []))
+    .filter((old) => old.kind !== 'race' && weaknesses.some((weakness) => isSameSpot(old, weakness)))
+    .flatMap(pointsOf)
+    .filter((point) => !shown.has(JSON.stringify(point)));
+}
+
 /** Marks the cells with the earlier weak spots that they no longer show, and those that are still there. */
 export const withRetests = (earlier: readonly EarlierWrite[], rows: readonly WriteRow[]): WriteRow[] =>
   rows.map((row) => {
@@ -122,7 +135,8 @@ export const withRetests = (earlier: readonly EarlierWrite[], rows: readonly Wri
             missingConditionOf(row.request, cell, cause);
           return { kind, places, ...(reason && { reason }) };
         });
-      return { ...cell, weaknesses, ...(retested.length > 0 && { retested }) };
+      const cleared = clearedIn(cell, before);
+      return { ...cell, weaknesses, ...(retested.length > 0 && { retested }), ...(cleared.length > 0 && { cleared }) };
     });
     return { ...row, cells };
   });

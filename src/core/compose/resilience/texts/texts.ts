@@ -291,6 +291,11 @@ export const resilienceTexts: Record<ResilienceMessage['text'], Text> = {
     'correction non confirmée : {edge}, {fault}',
     'corrección sin confirmar: {edge}, {fault}',
   ],
+  'resilience.comparison.unreached': [
+    'not run this time: {count}',
+    'non exécutées cette fois : {count}',
+    'sin ejecutar esta vez: {count}',
+  ],
   'resilience.comparison.excluded': [
     'not selected: {count}',
     'hors sélection : {count}',

@@ -64,9 +64,9 @@ export const writeRemedies: Record<ResilienceMessage['text'], Text> = {
     'Un rollback no alcanza los archivos. Escriba un archivo nuevo antes de confirmar su fila, y elimine o sustituya uno solo después.',
   ],
   'resilience.write.fix.sqlite-lock': [
-    'In SQLite, take that lock by beginning the transaction with BEGIN IMMEDIATE, before the read.',
-    'Dans SQLite, prenez ce verrou en ouvrant la transaction par BEGIN IMMEDIATE, avant la lecture.',
-    'En SQLite, tome ese bloqueo iniciando la transacción con BEGIN IMMEDIATE, antes de la lectura.',
+    'Both requests read before either writes. Begin the transaction with BEGIN IMMEDIATE, before the read, or put the condition into the write.',
+    'Les deux requêtes lisent avant d’écrire. Commencez la transaction par BEGIN IMMEDIATE, avant la lecture, ou mettez la condition dans l’écriture.',
+    'Ambas peticiones leen antes de escribir. Empiece la transacción con BEGIN IMMEDIATE, antes de leer, o ponga la condición en la escritura.',
   ],
   'resilience.write.fix.final': [
     'A mail or a deletion cannot be rolled back. Store it as a pending step in the transaction (an outbox), and carry it out after the COMMIT.',
@@ -144,9 +144,14 @@ export const writeRemedies: Record<ResilienceMessage['text'], Text> = {
     'Solo un paso anterior comprueba el límite. Compruébelo de nuevo en la transacción de esta escritura, con un bloqueo.',
   ],
   'resilience.write.fix.afterwards': [
-    'The service does this after its response, and loses it on an error. Do it in the request’s transaction, or store it there as a job that is retried.',
-    'Le service fait cela après sa réponse, et le perd en cas d’erreur. Faites-le dans la transaction de la requête, ou enregistrez-le là comme une tâche qui est réessayée.',
-    'El servicio hace esto tras su respuesta, y lo pierde si hay un error. Hágalo en la transacción de la petición, o guárdelo en ella como un trabajo que se reintenta.',
+    'The service does this after its response, and loses it on an error or a restart. Store it as a job in the request’s transaction, and let a sweep take up unfinished jobs, also at each start.',
+    'Le service le fait après sa réponse, et le perd en cas d’erreur ou de redémarrage. Stockez-le comme tâche dans la transaction de la requête, et faites reprendre les tâches inachevées par un balayage, aussi à chaque démarrage.',
+    'El servicio lo hace después de responder, y lo pierde ante un error o un reinicio. Guárdelo como tarea en la transacción de la petición, y deje que un barrido retome las tareas sin terminar, también en cada arranque.',
+  ],
+  'resilience.write.fix.keys': [
+    'A rollback does not reach Redis. Delete the key only after the COMMIT.',
+    'Un rollback n’atteint pas Redis. Ne supprimez la clé qu’après le COMMIT.',
+    'Un rollback no alcanza a Redis. Borre la clave solo después del COMMIT.',
   ],
   'resilience.write.fix.delivery': [
     'Store the request’s id under a unique constraint, in the transaction of its changes, and ignore an id that is known.',
@@ -179,9 +184,14 @@ export const writeRemedies: Record<ResilienceMessage['text'], Text> = {
     'Una petición añade una fila a un registro que la otra elimina. Añada una clave foránea, o bloquee primero ese registro en ambas (SELECT … FOR UPDATE).',
   ],
   'resilience.write.fix.document-lock': [
-    'In MongoDB, take that lock by changing the document ($inc) at the start of withTransaction, which needs a replica set.',
-    'Dans MongoDB, prenez ce verrou en modifiant le document ($inc) au début de withTransaction, ce qui exige un replica set.',
-    'En MongoDB, tome ese bloqueo modificando el documento ($inc) al inicio de withTransaction, lo que requiere un replica set.',
+    'Both requests read before either writes. Put the condition into the filter of the update, and check matchedCount. Across documents, begin withTransaction by changing one that both share ($inc), which needs a replica set.',
+    'Les deux requêtes lisent avant d’écrire. Mettez la condition dans le filtre de la mise à jour, et vérifiez matchedCount. Sur plusieurs documents, commencez withTransaction en modifiant un document commun ($inc), ce qui demande un replica set.',
+    'Ambas peticiones leen antes de escribir. Ponga la condición en el filtro de la actualización y compruebe matchedCount. Con varios documentos, empiece withTransaction cambiando uno común ($inc), lo que requiere un replica set.',
+  ],
+  'resilience.write.fix.document-duplicate': [
+    'Both requests find nothing before either inserts. Add a unique index, partial if need be, and insert with an upsert.',
+    'Les deux requêtes ne trouvent rien avant d’insérer. Ajoutez un index unique, partiel au besoin, et insérez par un upsert.',
+    'Ambas peticiones no encuentran nada antes de insertar. Añada un índice único, parcial si hace falta, e inserte con un upsert.',
   ],
   'resilience.write.fix.pair': [
     'The first request acts on what it read before the other changed it. Lock that row in both (SELECT … FOR UPDATE), or make the write conditional on it.',

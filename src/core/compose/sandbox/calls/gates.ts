@@ -14,6 +14,7 @@ import { Replication } from './replication.ts';
 import type { Clock, Link, Network, Stores } from '../host.ts';
 import { ServedSpans } from './served-spans.ts';
 import { FILES } from '#protocol/file-client.ts';
+import { TIMEOUT_MS_MIN } from '../../resilience/experiments/model/times.ts';
 
 export type SeenCall = {
   call: ExperimentCall;
@@ -267,6 +268,18 @@ export class Gates {
     return spared;
   }
 
+  /** A job may begin just before its request's response. It would then belong to the request in some runs, and not in others. */
+  #outlastsResponse({ call, caller, atMs }: SeenCall, endMs: number): boolean {
+    const respondedMs = this.#respondedMs.get(caller ?? '') ?? 0;
+    const isToDatabase = this.#stores.stores.some(({ name, system }) => name === call.to && system !== 'redis');
+    const isPrompt = call.write !== undefined && !call.isUnserved && endMs - atMs < TIMEOUT_MS_MIN;
+    return isToDatabase && isPrompt && respondedMs >= atMs && respondedMs < endMs && !this.#isServing(caller);
+  }
+
+  #isServing(node: string | null): boolean {
+    return [...this.#open.values()].some(({ seen }) => seen.callee === node);
+  }
+
   #joinTransaction(key: string): void {
     const call = this.#open.get(key)?.seen.call;
     if (call === undefined || !isWrite(call)) return;
@@ -275,10 +288,15 @@ export class Gates {
     this.#transactions.release(call, false, this.#clock.now());
   }
 
-  #end(key: string, { hash, hasKey, hasFailed, atMs }: Partial<Extract<GateEvent, { type: 'ended' }>> = {}): void {
+  #end(
+    key: string,
+    { hash, content, hasKey, hasFailed, atMs }: Partial<Extract<GateEvent, { type: 'ended' }>> = {},
+  ): void {
     this.#spans.end(key, atMs);
     const open = this.#open.get(key);
+    if (open && atMs !== undefined && this.#outlastsResponse(open.seen, atMs)) open.seen.call.isJob = true;
     if (open && hash) open.seen.call.hash = hash;
+    if (open && content) open.seen.call.content = content;
     if (open && hasKey) open.seen.call.write = 'idempotent';
     if (open && hasFailed) open.seen.hasFailed = true;
     // Some clients close the connection in place of a rollback.
@@ -301,7 +319,7 @@ export class Gates {
     const caller = source?.node ?? null;
     // A write waits at the gate, so a request that has ended meanwhile has not waited for it.
     const wasServing = role !== 'write' && atMs < (this.#respondedMs.get(caller ?? '') ?? 0);
-    const isServing = wasServing || [...this.#open.values()].some(({ seen }) => seen.callee === caller);
+    const isServing = wasServing || this.#isServing(caller);
     const call = {
       from: caller === null ? HOST : this.#network.serviceOf(caller),
       to: this.#network.serviceOf(callee),
@@ -312,6 +330,7 @@ export class Gates {
       connection,
       ...(source?.replica !== undefined && { replica: source.replica }),
       ...(write && { write }),
+      ...(gated.keyword && { keyword: gated.keyword }),
       ...(protocol === 'http' && { isHttp: true as const }),
       ...(readsToo && { readsToo }),
       ...(isInTransaction && { isInTransaction }),

@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest';
 import type { GateEvent } from '#protocol/call-gate.ts';
 import { Gates } from './gates.ts';
+import { systemClock } from '#main/compose/sandbox/host/system-clock.ts';
+import { TapNetwork } from '#main/compose/sandbox/host/tap-network.ts';
 
 /** Makes the calls twice, and returns those that an experiment sees the second time. Each is `from to protocol`. */
 async function seenOf(calls: string[]): Promise<string[]> {
@@ -13,7 +15,7 @@ async function seenOf(calls: string[]): Promise<string[]> {
   const taps = { listeningPorts: () => [], tapOf, ignoredAddresses: new Set() };
   const session = { containers, taps, find: () => undefined };
   const stores = ['db', 'archive'].map((name) => ({ name, nodes: [name] }));
-  const gates = new Gates(session as never, { stores, untracked: [] } as never);
+  const gates = new Gates(new TapNetwork(session as never, []), { stores, untracked: [] } as never, systemClock());
   await gates.refresh();
   const seen: string[] = [];
   for (let round = 0; round < 2; round += 1) {

@@ -4,6 +4,7 @@ import type { Bench } from '../lab/bench.ts';
 import type { LearnedWrite } from '../journey/learned-writes.ts';
 import { confirmRivals, possibleRivalsIn } from './rival-reads.ts';
 import { capturedOf } from '../journey/smoke-test.testing.ts';
+import { isNamed } from '#main/compose/resilience/learning-notebook.ts';
 
 const response = { status: 200, headers: {}, body: '{}' };
 const stepOf = (target: string, state: number, more = {}) => ({
@@ -24,13 +25,14 @@ async function rivalsIf(pays: (read: number | null) => boolean, patterns: string
   const changes = async () => (pays(sent) ? [updated('orders', { id: 1, state: 'open' }, { state: 'paid' })] : []);
   const bench = {
     services: { awaitRunning: async () => {} },
+    clock: { now: () => 0 },
     gates: { quietMs: Infinity },
     stores: { restore: async () => (sent = null), changes },
     writes: { send: async (read: number) => (sent = read) },
   };
   const rivals = await confirmRivals(
     bench as unknown as Bench,
-    possibleRivalsIn(journey, patterns),
+    possibleRivalsIn(journey, { only: patterns, skipped: [], isNamed }),
     writes as LearnedWrite[],
   );
   return rivals.map(({ label, state }) => `${label} from ${state}`);

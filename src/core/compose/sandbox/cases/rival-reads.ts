@@ -17,10 +17,7 @@ export type Rival = LearnedWrite & { transitions: string[] };
 const startUsOf = (step: Step | undefined): number => step?.captured?.startUs ?? Infinity;
 
 /** The reads that follow a write which has set a state, each from the state before that write. */
-export const possibleRivalsIn = (
-  { steps, reads }: Pick<Journey, 'steps' | 'reads'>,
-  choice: Choice,
-): Rival[] =>
+export const possibleRivalsIn = ({ steps, reads }: Pick<Journey, 'steps' | 'reads'>, choice: Choice): Rival[] =>
   steps.flatMap(({ state, transitions = [] }, index) =>
     [...reads.values()]
       .flatMap(({ captured }) => (transitions.length > 0 && captured && isQuickRead(captured) ? captured : []))

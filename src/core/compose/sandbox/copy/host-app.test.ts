@@ -4,6 +4,7 @@ import { hostMountsOf, hostServicesOf, portOf } from './host-app.ts';
 const FACTS = {
   image: 'orrery',
   node: '/usr/bin/node',
+  servers: [],
   user: '1000:1000',
   topFolders: { '/bin': '/usr/bin', '/home': '/home' },
   fileSystems: ['/', '/home'],

@@ -28,6 +28,8 @@ export type HostFacts = {
   topFolders: Record<string, string>;
   /** The mount points of the file systems that the commands need, `/` first. */
   fileSystems: string[];
+  /** The ports on which its programs listen, and the sockets of its databases. */
+  servers: (number | string)[];
 };
 
 /** These name the terminal's session, or sockets that the copy lacks. */
@@ -35,7 +37,7 @@ const SESSION_VARIABLE = /^(?:_|PWD|OLDPWD|SHLVL|HOSTNAME|SSH_AUTH_SOCK|DBUS_\w+
 
 export function hostServicesOf(
   { commands, port, folder, env }: HostApp,
-  { image, node, user }: HostFacts,
+  { image, node, user, servers }: HostFacts,
   others: readonly CopiedService[],
   isAsRunning: boolean,
 ): CopiedService[] {
@@ -44,6 +46,9 @@ export function hostServicesOf(
     original === null ? [] : { listen: original, host: service, port: target, isAwaited: isStorePort(target) },
   );
   const routes = [...new Map(published.map((route) => [route.listen, route])).values()];
+  const unreachable = servers.filter((server) => server !== port && routes.every(({ listen }) => listen !== server));
+  // No overlay covers /run, so a socket's folder there must be made.
+  const tmpfs = [...new Set(servers.flatMap((server) => /^\/run\/[^/]+(?=\/[^/]+$)/.exec(String(server)) ?? []))];
   const networks = others.flatMap(({ model }) => (model.network_mode ? [] : Object.keys(networksOf(model))));
   const isChecked = ({ model: { healthcheck }, containers: [first] }: CopiedService): boolean =>
     !healthcheck?.disable && (healthcheck?.test ?? first?.healthTest ?? []).length > 1;
@@ -52,6 +57,7 @@ export function hostServicesOf(
       command: command.replaceAll('{port}', String(port)),
       port: index === 0 ? port : null,
       routes: index === 0 ? routes : [...routes, { listen: port, host: stem, port, isAwaited: false }],
+      unreachable,
     };
     const variables = Object.entries(env).filter(([name]) => !SESSION_VARIABLE.test(name));
     const model = {
@@ -60,6 +66,7 @@ export function hostServicesOf(
       command: [JSON.stringify(job)],
       user,
       working_dir: folder,
+      ...(tmpfs.length > 0 && { tmpfs: tmpfs.map((target) => `${target}:mode=1777`) }),
       // Null unsets the image's own.
       environment: { NODE_ENV: null, ...Object.fromEntries(variables), PORT: String(port) },
       ports: index === 0 ? [{ target: port, published: String(port), host_ip: '127.0.0.1' }] : [],

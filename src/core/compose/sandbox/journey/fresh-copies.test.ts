@@ -67,8 +67,8 @@ test('a record with an id of the client’s is also offered with another one, in
   const { template } = lastOf(['/tickets', { externalId, queueId: 'q1' }, 7], ['/tickets/7/claim', {}, 7]);
   const bodies: unknown[] = [];
   const [copies = []] = siblingsOf(template.history, template);
-  for (const copy of [...copies, ...copies.slice(-1)])
-    await copy.prepare('zqmark', async ({ spec }) => (bodies.push(JSON.parse(atob(spec.body ?? ''))), null));
+  for (const [serial, copy] of [...copies, ...copies.slice(-1)].entries())
+    await copy.prepare(`zqmark${serial}`, async ({ spec }) => (bodies.push(JSON.parse(atob(spec.body ?? ''))), null));
   const renewed = { externalId: expect.stringMatching(/^0b9f6c1e-52a7-4c3d-9e10-7a1b\d{8}$/), queueId: 'q1' };
   expect(bodies).toEqual([{ externalId, queueId: 'q1' }, renewed, renewed]);
   expect(bodies[1]).not.toEqual(bodies[2]);

@@ -145,7 +145,10 @@ function underEachName(history: History, steps: readonly Step[]): FreshCopy[] {
     [...history.keys()].map(({ captured }) => captured),
   );
   const withOtherIds: FreshCopy['prepare'] = (mark, fetch) =>
-    renamedAs({ ...first, captured: withOtherIdentity(first.captured, ids, digitsOf(`${mark} renamed`)) }).prepare(mark, fetch);
+    renamedAs({ ...first, captured: withOtherIdentity(first.captured, ids, digitsOf(`${mark} renamed`)) }).prepare(
+      mark,
+      fetch,
+    );
   const renamed = renamedAs(first);
   return [
     freshCopyOf(history, steps),

@@ -5,14 +5,16 @@ import type { Gates, SeenCall } from '../calls/gates.ts';
 import { Journey } from './journey.ts';
 import { writesOf } from './learned-writes.ts';
 import { capturedOf } from './smoke-test.testing.ts';
-import type { TrackedStores } from '#main/compose/sandbox/host/tracked-stores.ts';
+import type { Stores } from '../host.ts';
+import { systemClock } from '#main/compose/sandbox/host/system-clock.ts';
+import { EVERY_WRITE } from './write-choice.ts';
 
 const quietGates = () => ({ quietMs: Infinity, catalog: new Catalog(), catchUp: async () => undefined }) as Gates;
 
 test('keeps the page that preceded each write, and no static file', async () => {
-  const stores = { changes: async () => [], save: async () => 0 } as unknown as TrackedStores;
+  const stores = { changes: async () => [], save: async () => 0 } as unknown as Stores;
   const gates = quietGates();
-  const journey = new Journey(stores, gates, 0, () => undefined);
+  const journey = new Journey({ stores, clock: systemClock() }, gates, 0, () => undefined);
   const read = (target: string, body: string) =>
     journey.add(capturedOf({ target, response: { status: 200, headers: {}, body } }));
   read('/form', 'first token');
@@ -36,9 +38,9 @@ test.each([
 ])('a second write to one route, with %s', async (_, first, second, count) => {
   const row = { id: 1, state: 'open', balance: 10, title: '' };
   const seen = [first, second].flatMap((columns) => [[], [updated('orders', row, columns)]]);
-  const stores = { changes: async () => seen.shift(), save: async () => 0 } as unknown as TrackedStores;
+  const stores = { changes: async () => seen.shift(), save: async () => 0 } as unknown as Stores;
   const gates = quietGates();
-  const journey = new Journey(stores, gates, 0, () => undefined);
+  const journey = new Journey({ stores, clock: systemClock() }, gates, 0, () => undefined);
   for (const id of [1, 2]) {
     await gates.decide({ isEntry: true, call: { role: 'write' }, ended: Promise.resolve() } as unknown as SeenCall);
     const captured = capturedOf({
@@ -49,12 +51,12 @@ test.each([
     Object.assign(journey.steps.at(-1) ?? {}, { captured });
   }
   await journey.end();
-  expect(writesOf(journey, [], [])).toHaveLength(count);
+  expect(writesOf(journey, EVERY_WRITE, [])).toHaveLength(count);
 });
 
 test('logs a job that writes after the end of the smoke test', async () => {
   const gates = {} as Gates;
-  const journey = new Journey({} as TrackedStores, gates, 0, () => undefined);
+  const journey = new Journey({ stores: {} as Stores, clock: systemClock() }, gates, 0, () => undefined);
   await journey.end();
   await gates.decide({ call: { role: 'write', command: 'UPDATE scans' } } as SeenCall);
   expect(journey.calls.map(({ call }) => call.command)).toEqual(['UPDATE scans']);
@@ -64,7 +66,7 @@ test('the pages before and after a write get their own states, whenever their ca
   let state = 0;
   const stores = { changes: async () => [], save: async () => (state += 1) };
   const gates = quietGates();
-  const journey = new Journey(stores as never, gates, state, () => undefined);
+  const journey = new Journey({ stores: stores as never, clock: systemClock() }, gates, state, () => undefined);
   await gates.decide({ isEntry: true, call: { role: 'write' }, callee: 'app', callerPort: 1 } as SeenCall);
   const exchange = { node: 'app', callerPort: 1, target: '/', status: 200, contentType: '', headers: [], body: '' };
   for (const method of ['GET', 'POST', 'GET']) journey.add({ ...exchange, method, response: {} } as never);
@@ -75,7 +77,7 @@ test('the pages before and after a write get their own states, whenever their ca
 test('a worker waits for the response to the request that has queued its job', async () => {
   const stores = { changes: async () => [], save: async () => 0, stores: [{ name: 'redis', system: 'redis' }] };
   const gates = quietGates();
-  const journey = new Journey(stores as unknown as TrackedStores, gates, 0, () => undefined);
+  const journey = new Journey({ stores: stores as unknown as Stores, clock: systemClock() }, gates, 0, () => undefined);
   const { promise: ended, resolve: respond } = Promise.withResolvers<void>();
   const write = (to: string, isJob?: true) => gates.decide({ call: { role: 'write', to, isJob } } as SeenCall);
   await gates.decide({ isEntry: true, call: { role: 'write' }, ended } as SeenCall);

@@ -141,7 +141,8 @@ export class Journey {
       if (this.internal.length < READS_MAX) this.internal.push(captured);
     } else if (method === 'GET') {
       // Captures arrive in order, but may do so after the next write has been let in.
-      const known = this.steps.findLastIndex((one) => one.captured || this.#clock.now() - (one.sentMs ?? 0) > CAPTURE_MS) + 1;
+      const known =
+        this.steps.findLastIndex((one) => one.captured || this.#clock.now() - (one.sentMs ?? 0) > CAPTURE_MS) + 1;
       const [previous, initial] = [this.steps[known - 1], this.initial];
       const step = {
         name: '',
@@ -185,7 +186,8 @@ export class Journey {
   #log(seen: SeenCall): 'pass' | Promise<'pass'> {
     const { call, isEntry } = seen;
     if (call.role === 'write' && !call.isJob && !call.isHttp) this.#writtenMs = this.#clock.now();
-    if (!isEntry && call.role === 'write' && this.calls.length < CALLS_MAX) this.calls.push({ call, atMs: this.#clock.now() });
+    if (!isEntry && call.role === 'write' && this.calls.length < CALLS_MAX)
+      this.calls.push({ call, atMs: this.#clock.now() });
     return this.#keepBehind(seen);
   }
 

@@ -5,6 +5,8 @@ import { englishText } from '../../resilience/texts/texts.ts';
 import type { Captured } from '../../workload/learned-requests.ts';
 import type { Step } from './journey.ts';
 import { loginsIn, possibleQueriesIn, refusedIn, whyUnmatched, writesOf } from './learned-writes.ts';
+import { isNamed } from '#main/compose/resilience/learning-notebook.ts';
+import { EVERY_WRITE } from './write-choice.ts';
 
 function step(line: string, changed: string[] = [], appended: string[] = [], body = '{"text":"a"}'): Step {
   const [method = '', target = ''] = line.split(' ');
@@ -16,9 +18,9 @@ function step(line: string, changed: string[] = [], appended: string[] = [], bod
 
 const journeyOf = (steps: Step[]) => ({ steps, reads: new Map<string, Step>() });
 const rowsOf = (steps: Step[], patterns: string[] = [], read?: Step) =>
-  writesOf({ steps, reads: new Map(read && [['', read]]) }, patterns, ['GET web:80/unsubscribe']).map(
-    ({ label, reason }) => [label, ...(reason ? [englishText(reason)] : [])].join(': '),
-  );
+  writesOf({ steps, reads: new Map(read && [['', read]]) }, { only: patterns, skipped: [], isNamed }, [
+    'GET web:80/unsubscribe',
+  ]).map(({ label, reason }) => [label, ...(reason ? [englishText(reason)] : [])].join(': '));
 
 test('equal writes have one row, unless one creates what the other edits', () => {
   const create = () => step('POST /save', ['pages', 'revisions'], ['pages', 'revisions']);
@@ -118,7 +120,7 @@ test('an id before a format is no part of a label, and comes from the step that 
   Object.assign(create.captured?.response ?? {}, { body: '{"issue":{"id":7}}' });
   const steps = [create, ...[7, 123].map((id) => step(`PUT /issues/${id}.json`, ['issues']))];
   expect(rowsOf(steps)).toEqual(['POST web:80/issues.json', 'PUT web:80/issues/*']);
-  const [, edit] = writesOf(journeyOf(steps), ['PUT /issues/*'], []);
+  const [, edit] = writesOf(journeyOf(steps), { only: ['PUT /issues/*'], skipped: [], isNamed }, []);
   expect([edit?.reason, edit?.template?.carried.map(({ source }) => source.label)]).toEqual([
     null,
     ['POST web:80/issues.json'],
@@ -187,7 +189,7 @@ test('a flag of the record is no failure if the write leaves it alone, and is on
     body: JSON.stringify({ id: 1, isListed, isReviewed }),
   });
   Object.assign(edit.captured ?? {}, { response: response(true, true) });
-  const [{ alsoNormal = [] } = {}] = writesOf({ steps: [edit], reads: new Map() }, [], []);
+  const [{ alsoNormal = [] } = {}] = writesOf({ steps: [edit], reads: new Map() }, EVERY_WRITE, []);
   const hasFailed = (seen: ReturnType<typeof response>) =>
     compareResponse(seen, [response(true, true), ...alsoNormal]) === 'failed';
   expect([response(false, true), response(true, false)].map(hasFailed)).toEqual([false, true]);

@@ -69,6 +69,8 @@ export type LearnedWrite = Pick<
   expires?: boolean;
   /** The states after the next writes that change one of its tables. */
   laterStates?: number[];
+  /** Set for a GET that the user has not named. It is a write only if it adds or removes a row of these tables. */
+  recordTables?: string[];
   /** The patterns of `--write` and `--skip` that name it. */
   patterns: string[];
   /** Why it is not tested. */
@@ -274,20 +276,28 @@ const laterStatesOf = (steps: readonly Step[], step: Step): number[] =>
     .flatMap(({ changed, stateAfter }) => (changed.some((one) => step.changed.includes(one)) && stateAfter) || [])
     .slice(0, LATER_STATES_MAX);
 
-function statusOf(choice: Choice, noted: Noted | undefined, index: number): Pick<LearnedWrite, 'patterns' | 'reason'> {
+/** The tables whose rows the smoke test edits or deletes, and to which something between two of its writes has added one. */
+function recordTablesIn(steps: readonly Step[]): string[] {
+  const added = new Set(steps.flatMap(({ appendedBefore = [] }) => appendedBefore));
+  return [...new Set(steps.flatMap(({ updated = [], removed = [] }) => [...updated, ...removed]))].filter((place) =>
+    added.has(place),
+  );
+}
+
+type Status = Pick<LearnedWrite, 'patterns' | 'reason' | 'recordTables'>;
+
+function statusOf(choice: Choice, noted: Noted | undefined, index: number, recordTables: string[]): Status {
   const untested = (reason: string) => message(`resilience.write.untested.${reason}`, { limit: WRITES_MAX });
   if (noted === undefined) return { patterns: [], reason: untested('unread') };
   const { patterns, reason } = chosenBy(choice, noted);
   if (reason !== null || patterns.length > 0) return { patterns, reason };
-  return { patterns, reason: noted.captured.method === 'GET' ? untested('read') : index >= WRITES_MAX ? untested('limit') : null };
+  if (index >= WRITES_MAX) return { patterns, reason: untested('limit') };
+  if (noted.captured.method !== 'GET') return { patterns, reason: null };
+  return { patterns, reason: recordTables.length > 0 ? null : untested('read'), recordTables };
 }
 
 /** `storingReads` are the labels of the GETs that store something. */
-export function writesOf(
-  { steps, reads }: Steps,
-  choice: Choice,
-  storingReads: readonly string[],
-): LearnedWrite[] {
+export function writesOf({ steps, reads }: Steps, choice: Choice, storingReads: readonly string[]): LearnedWrite[] {
   const responses = exchangesIn({ steps, reads });
   const all = labelled([
     ...steps.filter((step) => step.captured === null || isWrite(step, responses)),
@@ -301,6 +311,7 @@ export function writesOf(
   const refreshes = new Set(
     history.filter((one) => isRefresh(one) && accountOf(whole, one) && !isAuthenticated(one.captured)),
   );
+  const recordTables = recordTablesIn(steps);
   const rewritten = [...new Set(steps.flatMap((step) => step.rewritten ?? []))];
   return all
     .filter(({ shown }) => shown !== null)
@@ -334,7 +345,7 @@ export function writesOf(
         isSingleUse: noted !== undefined && redeemsToken(noted.captured, responses),
         expires: noted !== undefined && hasExpiringSignature(noted.captured),
         laterStates: laterStatesOf(steps, step),
-        ...statusOf(choice, noted, index),
+        ...statusOf(choice, noted, index, recordTables),
       };
     });
 }

@@ -4,12 +4,7 @@ import { chosenBy, type Choice } from './write-choice.ts';
 import { requestOf, withoutShortIds, type LearnedWrite } from './learned-writes.ts';
 
 /** A request that was no step of the smoke test, and so is only ever sent as it is. Null if it cannot be sent again. */
-export function loneWriteOf(
-  captured: Captured,
-  kind: LearnedKind,
-  state: number,
-  choice: Choice,
-): LearnedWrite | null {
+export function loneWriteOf(captured: Captured, kind: LearnedKind, state: number, choice: Choice): LearnedWrite | null {
   const label = withoutShortIds(addressOf({ kind, captured }) ?? '');
   if (label === '') return null;
   return {

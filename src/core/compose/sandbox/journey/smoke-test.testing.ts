@@ -2,6 +2,7 @@
 import type { HttpResponse } from '../../resilience/recording/response-classifier.ts';
 import type { Captured, StoredRecords } from '../../workload/learned-requests.ts';
 import { writesOf } from './learned-writes.ts';
+import { EVERY_WRITE } from './write-choice.ts';
 
 type Exchange = { target: string; body?: object; headers?: Record<string, string>; response: HttpResponse };
 
@@ -26,7 +27,11 @@ export function lastWriteOf(exchanges: (Exchange & { records?: StoredRecords })[
     };
   });
   const { POST: steps = [], GET: reads = [] } = Object.groupBy(all, ({ captured }) => captured.method);
-  const write = writesOf({ steps, reads: new Map(reads.map((read) => [String(read.state), read])) }, [], []).at(-1);
+  const write = writesOf(
+    { steps, reads: new Map(reads.map((read) => [String(read.state), read])) },
+    EVERY_WRITE,
+    [],
+  ).at(-1);
   if (!write?.template) throw new Error('no write');
   return { ...write, template: write.template };
 }

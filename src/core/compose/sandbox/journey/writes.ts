@@ -4,11 +4,7 @@ import { isInterruption } from '../../resilience/experiments/model/plans.ts';
 import type { Read } from '../../resilience/experiments/cases/stale-reads.ts';
 import type { Experiment, ExperimentPlan } from '../../resilience/recording/experiment-events.ts';
 import { markOf } from '../../resilience/recording/marks.ts';
-import {
-  areAlike,
-  compareResponse,
-  type HttpResponse,
-} from '../../resilience/recording/response-classifier.ts';
+import { areAlike, compareResponse, type HttpResponse } from '../../resilience/recording/response-classifier.ts';
 import { flashMessageOf, pageMessageOf } from '../../workload/flash-message.ts';
 import type { Captured } from '../../workload/learned-requests.ts';
 import { followRedirects, pageOf } from '../../workload/redirect-page.ts';
@@ -166,7 +162,8 @@ export class Writes {
 
   /** Adds a write that succeeds as `parent` does. Returns its number. */
   derive(parent: number, sent: AddressedRequest | FreshCopy | FollowUp, state: number): number {
-    const how = sent instanceof AddressedRequest ? { request: sent } : 'of' in sent ? { followUp: sent } : { copy: sent };
+    const how =
+      sent instanceof AddressedRequest ? { request: sent } : 'of' in sent ? { followUp: sent } : { copy: sent };
     const { successes = [], alsoNormal, hiddenStore, overtakers } = this.#entries[parent] ?? {};
     const inherited = { parent, successes, alsoNormal, hiddenStore, overtakers };
     return this.#entries.push({ request: undefined, ...how, state, ...inherited }) - 1;

@@ -12,5 +12,6 @@ test.each([
   ['a silence without any call', { ms: 60 }, false, 'waiting'],
 ])('the stall of %s', async (_, stall, isLocked, expected) => {
   const [gates, stores] = [{ stallIn: () => stall }, { hasLockWait: async () => isLocked }];
-  expect(await stallOf({ gates, stores, setting: {} } as unknown as Bench, 50)).toBe(expected);
+  const clock = { now: Date.now, sleep: async () => undefined };
+  expect(await stallOf({ gates, stores, clock, setting: {} } as unknown as Bench, 50)).toBe(expected);
 });

@@ -14,6 +14,8 @@ export class CallLog {
   readonly seen: SeenCall[] = [];
   /** When the latest write was made that is not background. */
   writtenMs = 0;
+  /** By service, when it was last called, other than to keep a connection alive. */
+  readonly usedMs = new Map<string, number>();
   readonly #bench: Bench;
 
   constructor(bench: Bench) {
@@ -28,6 +30,8 @@ export class CallLog {
     if ((seen.caller === null && !isServing) || isPoll) call.isJob = true;
     // A request's own call to SQLite is seen only after its response.
     if (this.#isProgress(call) && (call.isJob || !isInProcess(call))) this.writtenMs = this.#bench.clock.now();
+    if (!['login', 'setup'].includes(call.role) && !/^(?:PING|SELECT)$/.test(call.command ?? ''))
+      this.usedMs.set(call.to, this.#bench.clock.now());
     this.seen.push(seen);
   }
 

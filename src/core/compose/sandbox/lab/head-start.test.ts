@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { call, inserted, Notes } from '../../resilience/experiments/experiments.testing.ts';
 import { HeadStarts } from './head-start.ts';
 import { Writes } from '../journey/writes.ts';
+import { systemClock } from '#main/compose/sandbox/host/system-clock.ts';
 
 const calls = [
   call('BEGIN'),
@@ -20,7 +21,7 @@ test.each([
   ['takes it back if the request waits for the worker', [100, 2_100, 2_100, 100], false],
 ])('gives a write a head start, and %s', (_, durationsMs, isKept) => {
   const notes = new Notes([{ request: 'POST /invoices', appended: [] }]);
-  const writes = new Writes({} as never, [{ state: 0 }] as never);
+  const writes = new Writes({ clock: systemClock() } as never, [{ state: 0 }] as never);
   const bench = { writes, gates: { background: new Set() } };
   const headStarts = new HeadStarts({ experiments: notes.experiments, bench } as never);
   const repeat = notes.run({ write: 0, sent: [0] }, { calls, rows: [inserted('invoices', { id: 1 })] });

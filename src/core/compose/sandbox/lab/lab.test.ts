@@ -7,6 +7,8 @@ import { at, inserted } from '../../resilience/experiments/experiments.testing.t
 import type { Bench } from './bench.ts';
 import { Gates } from '../calls/gates.ts';
 import { runExperiment } from './lab.ts';
+import { systemClock } from '#main/compose/sandbox/host/system-clock.ts';
+import { TapNetwork } from '#main/compose/sandbox/host/tap-network.ts';
 
 /** The gate of one database. Like a real tap, it sends the events in `batch` before any response. */
 async function openGate() {
@@ -17,16 +19,18 @@ async function openGate() {
   const tap = { gate, decide: () => undefined, isListening: flush };
   const taps = { listeningPorts: () => [], tapOf: async () => tap, ignoredAddresses: new Set() };
   const session = { containers: [{ node: 'db', container: { addresses: [] } }], taps, find: () => undefined };
-  const gates = new Gates(session as never, { stores: [], untracked: [], files: { steps: async () => [] } } as never);
+  const [stores, clock] = [{ stores: [], untracked: [], files: { steps: async () => [] } }, systemClock()];
+  const gates = new Gates(new TapNetwork(session as never, []), stores as never, clock);
   await gates.refresh();
   const benchWith = (changes: () => Promise<unknown>, writes = {}) =>
     ({
       gates,
+      clock,
       values: new Values(),
       setting: { stores: ['db'], keyStores: [] },
       late: { polls: new Map() },
       services: { exits: [], awaitRunning: async () => undefined },
-      stores: { restore: async () => undefined, changes },
+      stores: { ...stores, restore: async () => undefined, changes },
       writes: {
         stateOf: () => 0,
         begin: async () => null,

@@ -8,9 +8,13 @@ import { pollsOf } from './background.ts';
 import { BUSY_MS, POLL_MS, untilQuiet } from './bench.ts';
 import type { Response, Trial } from './trial.ts';
 import { orderOf } from './race-order.ts';
+import { epochMsOf } from '../../resilience/experiments/model/times.ts';
+import { placeOf } from '../../resilience/experiments/model/places.ts';
 
 /** How often the stores are read, and how often once nothing has been written for a while. */
 const [READ_MS, IDLE_READ_MS, IDLE_AFTER_MS] = [200, 2_000, 3_000];
+/** By then a service has reconnected, or has started. */
+const SILENCE_AFTER_MS = 10_000;
 /** The pause before a refused retry is sent again. */
 const RETRY_MS = 2_000;
 
@@ -32,6 +36,25 @@ async function shownIn(trial: Trial, { reads }: Before): Promise<Change[] | null
   return bench.values.encode(shownChanges(reads, after));
 }
 
+/** The new entries of key stores that held a future time when they were first read, as a job does that waits for its retry. */
+function scheduledIn(
+  { bench, dueTimes }: Trial,
+  rows: readonly RowChange[],
+  respondedMs: number,
+): NonNullable<Experiment['scheduled']> {
+  return rows.flatMap((row) => {
+    const atMs = row.before === null && row.key.includes('member') ? epochMsOf(row.after?.['value']) : null;
+    if (atMs !== null && atMs > bench.clock.now()) dueTimes.add(atMs);
+    return atMs !== null && dueTimes.has(atMs) ? { place: placeOf(row), dueMs: Math.round(atMs - respondedMs) } : [];
+  });
+}
+
+/** A file shows no reads, so it is never known to be left alone. */
+const silentStoresOf = ({ bench, log }: Trial, respondedMs: number): string[] =>
+  bench.stores.stores.flatMap(({ name, system }) =>
+    system === 'files' || (log.usedMs.get(name) ?? 0) > respondedMs + SILENCE_AFTER_MS ? [] : name,
+  );
+
 type Progress = { responses: Response[]; respondedMs: number; shown: Change[] | null };
 
 async function draftOf(
@@ -49,9 +72,11 @@ async function draftOf(
   const statuses = responses.map(({ status }) => status);
   const encoded = values.encode(rows, { prepared, issued: trial.issued, statuses });
   const changes = [...withoutExpired(encoded, log.since(0), pollsOf(bench)), ...readBack];
+  const expiring = values.encodeExpiring(rows, bench.clock.now() - trial.startMs);
   for (const { call, issued } of log.seen) Object.assign(call, values.encodeIssued(rows, issued));
   const order = orderOf(trial, changes, ({ call }) => gates.background.has(callKey(call)));
   const waitedMs = bench.clock.now() - respondedMs;
+  const scheduled = scheduledIn(trial, rows, respondedMs);
   return {
     ...plan,
     startMs: trial.startMs,
@@ -61,7 +86,11 @@ async function draftOf(
     calls: log.recordedIn(plan),
     ...(order && { order }),
     changes,
+    ...(expiring.length > 0 && { expiring }),
     ...(trial.crashes.hasCrashed && { hasCrashed: true }),
+    ...(scheduled.length > 0 && { scheduled }),
+    ...(waitedMs > 2 * SILENCE_AFTER_MS && { silent: silentStoresOf(trial, respondedMs) }),
+    ...(trial.isStillWaiting && { isStillWaiting: true }),
     ...(trial.isBlocked && { isBlocked: true }),
     ...(shown && { shown }),
     ...(trial.interim && { interim: values.encode(trial.interim, { prepared }) }),

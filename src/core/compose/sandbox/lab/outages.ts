@@ -6,6 +6,7 @@ import { untilQuiet } from './bench.ts';
 import type { SeenCall } from '../calls/gates.ts';
 import { atHeldCall, CUTS_MAX } from './interruptions.ts';
 import type { Fault, Trial } from './trial.ts';
+import { TIMEOUT_MS_MIN } from '../../resilience/experiments/model/times.ts';
 
 /** How long a refusal outlasts the response. It exhausts retries without a backoff, but not the usual ones with one. */
 const REFUSED_MS = 2_000;
@@ -13,8 +14,6 @@ const REFUSED_MS = 2_000;
 const RESPONSE_MS_MAX = 4_000;
 /** Just above the common timeout of 10 s. */
 const HUNG_MS_MAX = 11_000;
-/** No timeout is shorter than this, so what a caller does sooner is concurrent with the held call. */
-const TIMEOUT_MS_MIN = 200;
 /** A service that has not exited this long after SIGTERM is taken to be draining, and gets its response. */
 const DRAINING_MS = 3_000;
 /** Podman may not report the signal. */
@@ -82,7 +81,8 @@ export function hang(trial: Trial): Fault {
       const response = send();
       const reached = await trial.untilReached(response);
       response.then(() => isLate() && !reached?.call.isJob && gaveUp.resolve(), gaveUp.resolve);
-      if (reached) await within(trial, HUNG_MS_MAX, Promise.race([gaveUp.promise, reached.abandoned]));
+      if (reached)
+        trial.isStillWaiting = !(await within(trial, HUNG_MS_MAX, Promise.race([gaveUp.promise, reached.abandoned])));
       if (reached) trial.crashes.addCut(reached);
       [trial.isInForce, deliveredMs] = [reached !== null, clock.now() + TIMEOUT_MS_MIN];
       trial.release();

@@ -74,8 +74,7 @@ export class Overlap implements Schedule {
     const first = this.#trial.send(one);
     await this.#trial.untilReached(first, job);
     const unblock = async (): Promise<void> => {
-      for (; !job.isReleased; await clock.sleep(POLL_MS))
-        if (await stallOf(bench, STALLED_MS)) job.release();
+      for (; !job.isReleased; await clock.sleep(POLL_MS)) if (await stallOf(bench, STALLED_MS)) job.release();
     };
     const endJob = async (): Promise<void> => {
       job.release();

@@ -1,13 +1,12 @@
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import { worksAgain } from './recovery.ts';
 
 /** Each repeat takes a second, and the first `failures` get `status`. */
 function recover(status: number, failures: number, hasRestarted: boolean): Promise<boolean> {
   let sent = 0;
-  const clock = vi.spyOn(Date, 'now').mockImplementation(() => sent * 1_000);
-  onTestFinished(() => clock.mockRestore());
+  const clock = { now: () => sent * 1_000, sleep: async () => undefined };
   const repeat = async () => ((sent += 1) > failures ? { status: 200, isNormal: true } : { status, isNormal: false });
-  return worksAgain(repeat, hasRestarted);
+  return worksAgain(clock, repeat, hasRestarted);
 }
 
 test.each([

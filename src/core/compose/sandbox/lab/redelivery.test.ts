@@ -1,4 +1,4 @@
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import { redeliver } from './redelivery.ts';
 
 const DUPLICATE = 422;
@@ -15,8 +15,6 @@ test.each([
   ['until the timeout if it is refused without a call', [401, 401, 401, 200], 'nothing', 401, false],
 ])('delivers a request %s', async (_, statuses, reached, status, isServed) => {
   let sent = 0;
-  const clock = vi.spyOn(Date, 'now').mockImplementation(() => sent * 15_000);
-  onTestFinished(() => clock.mockRestore());
   const result = await redeliver(
     {
       async send() {
@@ -26,7 +24,7 @@ test.each([
       reach: () => ({ hasReachedFault: reached === 'the fault', hasReachedStore: reached !== 'nothing' }),
       isDeliberate: (response) => response.status === DUPLICATE,
     },
-    new AbortController().signal,
+    { now: () => sent * 15_000, sleep: async () => undefined },
   );
   expect([result.response.status, result.isServed]).toEqual([status, isServed]);
 });

@@ -34,10 +34,7 @@ export function reachOf({ gates, setting }: Bench, seen: readonly SeenCall[], fa
  * An application that is still reconnecting may respond with any status, and may look up a session first, even where the fault was.
  * A client error from a store that outlasts the whole wait is taken for a lock that has not expired yet.
  */
-export async function redeliver(
-  sender: Sender,
-  clock: Clock,
-): Promise<{ response: Response; isServed: boolean }> {
+export async function redeliver(sender: Sender, clock: Clock): Promise<{ response: Response; isServed: boolean }> {
   let reachedMs = Infinity;
   for (const deadlineMs = clock.now() + AVAILABLE_MS; ;) {
     const response = await sender.send();

@@ -2,8 +2,8 @@
 import { placeOf, placeUsedBy } from '../../resilience/experiments/model/places.ts';
 import { hasLostRows } from '../../resilience/experiments/noise/handovers.ts';
 import { callKey, isDelete, isWrite } from '../../resilience/experiments/model/calls.ts';
-import { ARRIVAL_MS, JOBS_MS_MAX } from '../../resilience/experiments/waiting/patience.ts';
-import { SETTLE_MS } from '../../resilience/experiments/model/times.ts';
+import { JOBS_MS_MAX } from '../../resilience/experiments/waiting/patience.ts';
+import { ARRIVAL_MS, SETTLE_MS } from '../../resilience/experiments/model/times.ts';
 import { message } from '../../resilience/message.ts';
 import type { Experiment, ExperimentCall } from '../../resilience/recording/experiment-events.ts';
 import { QUIET_MS, restore } from './bench.ts';
@@ -68,7 +68,10 @@ export class StoppedWorkers {
     const hasPolled = (): boolean => seen.slice(earlier).some(({ call }) => this.#tables.includes(placeUsedBy(call)));
     for (const deadlineMs = bench.clock.now() + arrivalMs; !hasPolled() && bench.clock.now() < deadlineMs;)
       await bench.clock.sleep(QUIET_MS);
-    for (const deadlineMs = bench.clock.now() + JOBS_MS_MAX; bench.gates.quietMs < SETTLE_MS && bench.clock.now() < deadlineMs;)
+    for (
+      const deadlineMs = bench.clock.now() + JOBS_MS_MAX;
+      bench.gates.quietMs < SETTLE_MS && bench.clock.now() < deadlineMs;
+    )
       await bench.clock.sleep(QUIET_MS);
   }
 

@@ -9,24 +9,23 @@ import {
   acknowledgementMs,
   areComplete,
   backoffMs,
-  endsProcess,
   endsWithResponse,
   jobsEndMs,
   jobsMs,
-  patienceMs,
   referenceMs,
-  tracesOf,
+  usesBroker,
 } from '../../resilience/experiments/waiting/patience.ts';
-import { SETTLE_MS } from '../../resilience/experiments/model/times.ts';
-import { comparesReads, endsCaller, isInterruption, isRace } from '../../resilience/experiments/model/plans.ts';
+import { RETRY_MS, SETTLE_MS, SUSPICION_MS } from '../../resilience/experiments/model/times.ts';
+import {
+  comparesReads,
+  endsCaller,
+  endsProcess,
+  isInterruption,
+  isRace,
+} from '../../resilience/experiments/model/plans.ts';
 import { lagMsOf } from '../../resilience/experiments/cases/replicas.ts';
 import { queuesJob } from '../../resilience/experiments/noise/queue-entries.ts';
-import {
-  addsCause,
-  checkOf,
-  isConfirmed,
-  repeatsCut,
-} from '../../resilience/experiments/judge/confirmation.ts';
+import { addsCause, checkOf, isConfirmed, repeatsCut } from '../../resilience/experiments/judge/confirmation.ts';
 import { isSameCause, isSameSighting, type Cause } from '../../resilience/experiments/model/write-row.ts';
 import { message } from '../../resilience/message.ts';
 import type { RecordedEvent } from '../../resilience/recording/events.ts';
@@ -40,11 +39,17 @@ import { worksAgain, type Repeat } from './recovery.ts';
 import { FormFailures } from '../journey/form-failures.ts';
 import { StoppedWorkers } from './stopped-workers.ts';
 import { canInject } from '../../resilience/experiments/cases/in-process.ts';
+import type { ExperimentQueue } from './queue.ts';
+import { mayRetryInMemory, waitRankOf, Waits, type Draft } from './waits.ts';
 
-const RETRY_MS = 200;
+const PAUSE_MS = 200;
+/** A service that takes longer to restart is not restarted to postpone a wait. */
+const RESTART_MS_MAX = 15_000;
 
 /** How long a wrong outcome gets to turn right. */
 type Wait = 'full' | 'brief' | 'none';
+
+type Patience = (draft: Experiment) => number;
 
 /** Either request may lose a race. */
 const hasWorked = (experiment: Experiment): boolean =>
@@ -70,8 +75,9 @@ export class Tester {
   readonly #references: References;
   /** The wrong outcomes that are confirmed. */
   #confirmed: { write: number; check: string; cause: Cause }[] = [];
-  /** By their traces, after how long experiments have timed out waiting for unfinished jobs. That replaces no longer wait. */
-  readonly #timedOut = new Map<string, number>();
+  readonly #queue: ExperimentQueue;
+  readonly #waits: Waits;
+  readonly #slowStarters = new Set<string>();
   /** The write whose steps may have left something in memory, because it failed after them. */
   #unfinished: number | null = null;
   /** The write that has not succeeded since its last cut or kill. Its service may still be waiting to reconnect. */
@@ -82,9 +88,9 @@ export class Tester {
   readonly #lockPolls = new Map<string, Set<string>>();
   /** The plans in which the application closes its connection in place of a rollback. */
   readonly #closing = new Set<string>();
-  #slowestRecoveryMs = 0;
 
-  constructor(context: Context) {
+  constructor(context: Context, queue: ExperimentQueue) {
+    [this.#queue, this.#waits] = [queue, new Waits(context.arrivalMs)];
     [this.#context, this.workers] = [context, new StoppedWorkers(context)];
     // A read starts none of the write's jobs, so those are not awaited.
     this.#references = new References(context, this, (plan) => this.#perform(plan, () => SETTLE_MS, 0));
@@ -94,7 +100,7 @@ export class Tester {
   }
 
   /** Does not record the experiment. */
-  async attempt(plan: ExperimentPlan, patience: (draft: Experiment) => number, waitsMs = 0): Promise<Experiment> {
+  async attempt(plan: ExperimentPlan, patience: Patience, waitsMs = 0): Promise<Experiment> {
     const { bench, experiments } = this.#context;
     // A plain run uses up what is left, such as a cart, which would otherwise be filled a second time.
     const unfinished = this.#unfinished;
@@ -190,7 +196,7 @@ export class Tester {
   forget(write: number): void {
     this.#context.record({ type: 'write-relearned', write, hasLateJob: true });
     this.#confirmed = this.#confirmed.filter((one) => one.write !== write);
-    this.#timedOut.clear();
+    this.#waits.forget();
   }
 
   #jobsMs({ sent }: ExperimentPlan): number {
@@ -205,7 +211,12 @@ export class Tester {
   }
 
   /** Records the experiment. What an earlier fault or a crash has left must not be taken for a refusal. */
-  async #perform(plan: ExperimentPlan, patience: (draft: Experiment) => number, waitsMs: number): Promise<Recorded> {
+  async #perform(
+    plan: ExperimentPlan,
+    patience: Patience,
+    waitsMs: number,
+    keep = (done: Experiment) => this.keep(done),
+  ): Promise<Recorded> {
     const { bench, experiments } = this.#context;
     const exits = bench.services.exits.length;
     let attempt = await this.attempt(plan, patience, waitsMs);
@@ -229,7 +240,7 @@ export class Tester {
     // A second delivery that has lost its session says nothing about the first.
     const isRefused = endsProcess(attempt) && attempt.responses[1]?.isAcknowledged === false;
     const isLoggedOut = isRefused && (await this.wasLoggedOut(plan.sent));
-    const experiment = this.keep(isLoggedOut ? { ...attempt, isInForce: false } : attempt);
+    const experiment = keep(isLoggedOut ? { ...attempt, isInForce: false } : attempt);
     if (bench.services.exits.length > exits) await this.#recover(experiments.parentOf(plan.write));
     return experiment;
   }
@@ -253,6 +264,7 @@ export class Tester {
     const write = experiments.parentOf(plan.write);
     if (plan.action && !canInject(experiments.normalOf(plan.sent[0] ?? write), plan.action)) return false;
     const check = checkOf(experiments, plan);
+    await this.#queue.yield();
     if (plan.action) this.#context.onFault(plan.action.point);
     const sessions = bench.writes.sessions.length;
     const suspect = await this.#runInForce(plan, 'full');
@@ -267,7 +279,7 @@ export class Tester {
     await this.#repeatWithControl(plan, suspect);
     if (isConfirmed(experiments, suspect))
       this.#confirmed.push(...experiments.causesOf(suspect).map((cause) => ({ write, check, cause })));
-    else this.#timedOut.delete(tracesOf(suspect, this.#context.experiments.causesOf(suspect)));
+    else this.#waits.forget(suspect, this.#context.experiments.causesOf(suspect));
     return true;
   }
 
@@ -284,7 +296,7 @@ export class Tester {
     const suspect = await this.#runInForce(plan, 'full');
     await this.#references.addNeeded(suspect);
     if (this.#context.experiments.causesOf(suspect).length > 0) await this.#repeatWithControl(plan, suspect);
-    this.#timedOut.delete(tracesOf(suspect, this.#context.experiments.causesOf(suspect)));
+    this.#waits.forget(suspect, this.#context.experiments.causesOf(suspect));
   }
 
   async #repeatWithControl(plan: ExperimentPlan, suspect: Recorded): Promise<void> {
@@ -326,36 +338,64 @@ export class Tester {
     return this.#run(plan, wait);
   }
 
-  async #run(plan: ExperimentPlan, wait: Wait): Promise<Recorded> {
-    const { experiments, arrivalMs, bench } = this.#context;
+  /** An outcome that needs a long wait is first recorded as provisional, and is tried again when the other tasks have run. */
+  async #run(plan: ExperimentPlan, wait: Wait, mayPostpone = true): Promise<Recorded> {
+    const { experiments, arrivalMs, bench, record } = this.#context;
     const write = experiments.parentOf(plan.write);
     if (bench.services.hasRestarted) await this.#recover(write);
     const normal = experiments.normalOf(write);
     if (endsCaller(plan)) await bench.clock.sleep(acknowledgementMs(normal));
-    const recovered = this.#recoveryFor(plan);
-    let [wasWrong, lastMs, traces] = [false, 0, ''];
-    const patience = (draft: Experiment): number => {
-      const [judgement, causes] = [experiments.judge(draft), experiments.causesOf(draft)];
-      const isKnown = causes.every((cause) =>
-        this.#confirmed.some((one) => isSameCause(cause, one.cause, one.write === write)),
+    const [recovered, rank] = [this.#recoveryFor(plan), waitRankOf(normal, plan)];
+    const last: { draft?: Draft; ms: number; isProvisional: boolean } = { ms: 0, isProvisional: false };
+    const patience: Patience = (experiment) => {
+      const draft = {
+        experiment,
+        normal,
+        judgement: experiments.judge(experiment),
+        causes: experiments.causesOf(experiment),
+      };
+      const isWrong = draft.judgement.kind !== null;
+      if (last.draft?.judgement.kind && !isWrong) this.#waits.noteRecovery(experiment);
+      const isKnown = draft.causes.every((cause) =>
+        this.#confirmed.some((known) => isSameCause(cause, known.cause, known.write === write)),
       );
-      if (wasWrong && judgement.kind === null && !endsProcess(draft) && !draft.beforeWorkers)
-        this.#slowestRecoveryMs = Math.max(this.#slowestRecoveryMs, draft.waitedMs);
-      [wasWrong, traces] = [judgement.kind !== null, tracesOf(draft, causes)];
-      const circumstances = { arrivalMs, isKnown, slowestRecoveryMs: this.#slowestRecoveryMs };
-      const msIf = (hasWaited: boolean): number =>
-        patienceMs(normal, draft, judgement, { ...circumstances, hasWaited });
-      const hasTimedOut = (this.#timedOut.get(traces) ?? -1) >= msIf(false);
-      const isBrief = wait !== 'full' && !addsCause(experiments, draft);
-      const hasWaited = isBrief || hasTimedOut || (causes.length > 0 && this.#isListed(draft));
-      lastMs = draft.isInForce && (wait !== 'none' || draft.lateMs > 0) ? msIf(hasWaited) : 0;
-      const retryMs = recovered && !wasWrong ? backoffMs(normal, draft, recovered, arrivalMs) : 0;
-      return Math.max(lastMs, retryMs, isRace(plan) ? this.#jobsMs(plan) : 0);
+      const isBrief =
+        (wait !== 'full' && !addsCause(experiments, experiment)) ||
+        (draft.causes.length > 0 && this.#isListed(experiment));
+      const waits = experiment.isInForce && (wait !== 'none' || experiment.lateMs > 0);
+      const shortMs = Math.max(SUSPICION_MS, jobsEndMs(normal, experiment));
+      Object.assign(last, { draft, ms: waits ? this.#waits.msFor(draft, { isBrief, isKnown }) : 0 });
+      last.isProvisional =
+        mayPostpone && last.ms > shortMs + 2 * RETRY_MS && this.#canPostpone(draft) && this.#queue.isOvertaken(rank);
+      const retryMs = recovered && !isWrong ? backoffMs(normal, experiment, recovered, arrivalMs) : 0;
+      return Math.max(last.isProvisional ? shortMs : last.ms, retryMs, isRace(plan) ? this.#jobsMs(plan) : 0);
     };
-    const experiment = await this.#perform(plan, patience, this.#jobsMs(plan));
-    if (lastMs > Math.max(jobsEndMs(normal, experiment), this.#timedOut.get(traces) ?? 0))
-      this.#timedOut.set(traces, lastMs);
-    return experiment;
+    const experiment = await this.#perform(plan, patience, this.#jobsMs(plan), (done) => {
+      if (!last.isProvisional) return this.keep(done);
+      record({ type: 'provisional', ...done });
+      return { type: 'experiment', atMs: done.endMs, ...done };
+    });
+    if (!last.isProvisional && last.draft) this.#waits.noteEnd(last.draft, last.ms);
+    if (!last.isProvisional) return experiment;
+    if (mayRetryInMemory(experiment)) await this.#restart(plan.action?.point.from ?? '');
+    await this.#queue.yield(rank);
+    return this.#run(plan, wait, false);
+  }
+
+  /** What is pending must not come to life in another experiment. A restore removes it from a store, and a restart from memory. */
+  #canPostpone({ experiment, normal }: Draft): boolean {
+    const { from = '' } = experiment.action?.point ?? {};
+    const canRestart = this.#context.bench.services.nodesOf(from).length > 0 && !this.#slowStarters.has(from);
+    return isInterruption(experiment) && !usesBroker(normal) && (canRestart || !mayRetryInMemory(experiment));
+  }
+
+  async #restart(service: string): Promise<void> {
+    const { services, clock } = this.#context.bench;
+    const startMs = clock.now();
+    for (const node of services.nodesOf(service)) await services.kill(node);
+    await services.awaitRunning();
+    await this.settle();
+    if (clock.now() - startMs > RESTART_MS_MAX) this.#slowStarters.add(service);
   }
 
   /** Repeats the write until it works again, if need be after a restart. */
@@ -369,10 +409,11 @@ export class Tester {
       const { isAcknowledged = false, status = null } = plain.responses[0] ?? {};
       const isNormal = isAcknowledged && experiments.judge(plain).kind === null;
       if (isNormal) bench.services.noteWorking(plain.calls.map(({ from }) => from));
-      else await bench.clock.sleep(RETRY_MS);
+      else await bench.clock.sleep(PAUSE_MS);
       return { status, isNormal };
     };
-    const worksAfter = (hasRestarted: boolean) => worksAgain(bench.clock, withLogins(bench, write, repeat), hasRestarted);
+    const worksAfter = (hasRestarted: boolean) =>
+      worksAgain(bench.clock, withLogins(bench, write, repeat), hasRestarted);
     if (await worksAfter(bench.services.hasRestarted)) return;
     for (const service of new Set(normal.calls.filter(isWrite).map(({ from }) => from))) {
       for (const node of bench.services.nodesOf(service)) await bench.services.kill(node);

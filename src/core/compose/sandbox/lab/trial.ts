@@ -34,6 +34,9 @@ export class Trial {
   isInForce: boolean;
   hasFailed = false;
   isBlocked = false;
+  isStillWaiting = false;
+  /** The times in key stores that were in the future when they were first read. */
+  readonly dueTimes = new Set<number>();
   /** The calls of the reads that show the outcome are no part of it. */
   isObserving = false;
   interim: RowChange[] | undefined;

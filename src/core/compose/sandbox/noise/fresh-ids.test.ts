@@ -4,6 +4,7 @@ import type { ExperimentCall } from '../../resilience/recording/experiment-event
 import { FreshIds } from './fresh-ids.ts';
 import type { Context, Tester } from '../lab/tester.ts';
 import { Writes } from '../journey/writes.ts';
+import { systemClock } from '#main/compose/sandbox/host/system-clock.ts';
 
 const [store, publish] = [call('INSERT shipments'), call('PUB booked', { to: 'nats', write: 'once' })];
 const charge = call('INSERT entries', { from: 'billing', isJob: true });
@@ -13,7 +14,10 @@ const rows = [inserted('shipments', { id: 1 })];
 async function search(follows: (skips: boolean, hasSteps: boolean) => boolean, sent: ExperimentCall = publish) {
   const notes = new Notes([{ request: 'POST /shipments', appended: [] }]).learn(0, { rows, calls: [store, sent] });
   const freshCopies = () => [{ state: 0, steps: [{}] }].values();
-  const writes = new Writes({} as never, [{ sentMs: 1, state: 1, original: null, freshCopies }] as never);
+  const writes = new Writes(
+    { clock: systemClock() } as never,
+    [{ sentMs: 1, state: 1, original: null, freshCopies }] as never,
+  );
   const way = () => [writes.idsToSkip([0]) > 0, writes.freshCopyOf(0) !== undefined] as const;
   const attempt: Tester['attempt'] = async (plan) =>
     new Notes([]).run(plan, { rows, calls: [store, sent, ...(follows(...way()) ? [charge] : [])] });

@@ -22,12 +22,14 @@ export class FreshIds {
     [this.#context, this.#tester] = [context, tester];
   }
 
-  /** Those that are still part of no write's job. */
-  get unexplained(): TimedCall[] {
+  /** By write, those that are still part of no write's job. */
+  get unexplained(): [write: number, calls: TimedCall[]][] {
     const { experiments } = this.#context;
     const usual = experiments.setting.writes.flatMap((_, write) => experiments.normalOf(write).calls);
     const tested = new Set(usual.filter(({ isJob }) => isJob).map(callKey));
-    return [...this.#missing.values()].flat().filter(({ call }) => !tested.has(callKey(call)));
+    return [...this.#missing]
+      .map(([write, calls]): [number, TimedCall[]] => [write, calls.filter(({ call }) => !tested.has(callKey(call)))])
+      .filter(([, calls]) => calls.length > 0);
   }
 
   /** Returns whether new ids have brought back a job, so that the write should be learned again. */

@@ -16,7 +16,7 @@ import { NormalOutcome, unservedIn } from '../../resilience/experiments/noise/no
 import { callKey, isWrite } from '../../resilience/experiments/model/calls.ts';
 import { JOBS_MS_MAX } from '../../resilience/experiments/waiting/patience.ts';
 import { POLL_PERIOD_MS } from '../../resilience/experiments/model/times.ts';
-import { hasJobs } from '../../resilience/experiments/noise/steps.ts';
+import { changesOf, hasJobs } from '../../resilience/experiments/noise/steps.ts';
 import {
   hasRespelledCall,
   hasShorterJob,
@@ -29,13 +29,8 @@ import {
 } from '../../resilience/experiments/noise/stray-calls.ts';
 import { varyingCallsOf } from '../../resilience/experiments/noise/varying-statements.ts';
 import { listOf } from '../../resilience/experiments/model/names.ts';
-import { changesOf } from '../../resilience/experiments/report/write-results.ts';
 import { message, type ResilienceMessage } from '../../resilience/message.ts';
-import type {
-  Experiment,
-  ExperimentCall,
-  ExperimentPlan,
-} from '../../resilience/recording/experiment-events.ts';
+import type { Experiment, ExperimentCall, ExperimentPlan } from '../../resilience/recording/experiment-events.ts';
 import { pollsOf, watchSlowLoops } from '../lab/background.ts';
 import { beginsAnew, type FreshCopy } from '../journey/fresh-copies.ts';
 import { FreshIds } from './fresh-ids.ts';

@@ -21,6 +21,7 @@ import { watchPolls } from '../lab/background.ts';
 import type { Bench } from '../lab/bench.ts';
 import type { Context } from '../lab/tester.ts';
 import { Procedure } from './procedure.ts';
+import type { Covered } from '../../resilience/experiments/model/write-row.ts';
 
 /** This note explains why a run is slow, so it cannot wait for the report. */
 export const THROTTLED = 'resilience.write.throttled';
@@ -39,6 +40,7 @@ export type Run = Pick<Context, 'onCheck' | 'onFault'> & {
   ignored?: readonly string[] | undefined;
   expected?: readonly string[] | undefined;
   arrivalMs?: number | undefined;
+  covered?: Covered | undefined;
   /** Whether tests under traffic follow, which choose among all writes. */
   hasTraffic?: boolean;
   notes?: readonly ResilienceMessage[] | undefined;
@@ -86,7 +88,9 @@ export async function runExperiments({ journey, ...host }: Site, learned: Learne
   const { experiments } = run.assessment;
   try {
     if (experiments)
-      await new Procedure({ bench, experiments, arrivalMs, record, onCheck, onFault }).run(run.hasTraffic === true);
+      await new Procedure({ bench, experiments, arrivalMs, record, onCheck, onFault }, run.covered).run(
+        run.hasTraffic === true,
+      );
   } catch (error) {
     if (!signal.aborted) throw error;
   }

@@ -32,7 +32,7 @@ export class Database {
   }
 
   rowsOf(table: string, rows: Iterable<[string, Row | null]> = this.state.rows): Row[] {
-    return [...rows].flatMap(([key, row]) => (row && key.startsWith(`${table} `) ? row : []));
+    return [...rows].flatMap(([key, row]) => (row && key.startsWith(`${table} `) ? [row] : []));
   }
 
   changesSince({ rows }: State): RowChange[] {
@@ -64,7 +64,8 @@ export class Transaction {
     const { lastIds } = this.#database.state;
     const firstId = (lastIds.get(table) ?? 0) + 1;
     lastIds.set(table, firstId + rows.length - 1);
-    for (const [index, row] of rows.entries()) this.#write(`${table} ${firstId + index}`, { id: firstId + index, ...row });
+    for (const [index, row] of rows.entries())
+      this.#write(`${table} ${firstId + index}`, { id: firstId + index, ...row });
     return firstId;
   }
 

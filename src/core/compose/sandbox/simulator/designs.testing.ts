@@ -125,7 +125,11 @@ function loopsOf(design: Design): NonNullable<Application['loops']> {
   const consume = async (process: Process): Promise<void> => {
     for (;;) await runJob(design, process, Number(await retrying(process, POLL_MS, () => process.pop('jobs'))));
   };
-  const loops = { outbox: { worker: [every(POLL_MS)] }, swept: { worker: [consume, every(SWEEP_MS)] }, resumed: { web: [sweep] } };
+  const loops = {
+    outbox: { worker: [every(POLL_MS)] },
+    swept: { worker: [consume, every(SWEEP_MS)] },
+    resumed: { web: [sweep] },
+  };
   return design.job === undefined ? {} : loops[design.job];
 }
 
@@ -168,9 +172,14 @@ export function applicationOf(design: Design): Application {
     if (extras.includes('limiter')) await process.redis('INCR', 'limit', add('limit:7', 1, HOUR_MS)).catch(ignore);
     if (extras.includes('last-seen'))
       await process.sql.update('users', 1, () => ({ seen_at: timeOf(design, process.now()) })).catch(ignore);
-    if (extras.includes('cart') && (await process.redis('GET', 'cart', (redis) => redis.get('cart:7'))) === null) return 409;
+    if (extras.includes('cart') && (await process.redis('GET', 'cart', (redis) => redis.get('cart:7'))) === null)
+      return 409;
     if (extras.includes('cart') && defect === 'early-removal') await emptyCart();
-    const [amount, job] = await store(design, process, steps.map(([, step]) => step));
+    const [amount, job] = await store(
+      design,
+      process,
+      steps.map(([, step]) => step),
+    );
     if (extras.includes('cart') && defect !== 'early-removal') await emptyCart();
     if (extras.includes('cache')) await process.redis('DEL', 'page', (redis) => redis.delete('page:7')).catch(ignore);
     const id = process.uuid();
@@ -184,7 +193,8 @@ export function applicationOf(design: Design): Application {
             }),
       );
     if (extras.includes('charge')) await insist(() => process.charge(amount, id));
-    if (design.job === 'swept') await process.redis('LPUSH', 'jobs', (redis) => redis.push('jobs', job ?? 0)).catch(ignore);
+    if (design.job === 'swept')
+      await process.redis('LPUSH', 'jobs', (redis) => redis.push('jobs', job ?? 0)).catch(ignore);
     if (design.job === 'resumed') void runJob(design, process, job ?? 0);
     return undefined;
   };
@@ -196,7 +206,7 @@ export function applicationOf(design: Design): Application {
     keys: [
       ['cart:7', 'lamp', DAY_MS],
       ['page:7', 'cached', DAY_MS],
-      ['credits:7', 500],
+      ...(design.steps.length > 1 ? [['credits:7', 500] as [string, Cell]] : []),
     ],
     routes: { [ROUTE]: checkout },
     loops: loopsOf(design),

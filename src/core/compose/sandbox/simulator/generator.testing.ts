@@ -18,7 +18,10 @@ const NEEDS: Partial<Record<(typeof DEFECTS)[number], Partial<Design>>> = {
 export function generateDesign(seed: number): Design {
   const random = seededRandom(seed);
   const shuffled = <Item>(items: readonly Item[]): Item[] =>
-    items.map((item) => [random(), item] as const).toSorted(([a], [b]) => a - b).map(([, item]) => item);
+    items
+      .map((item) => [random(), item] as const)
+      .toSorted(([a], [b]) => a - b)
+      .map(([, item]) => item);
   const pick = <Item>(items: readonly Item[]): Item | undefined => shuffled(items)[0];
   const defect = random() < 0.5 ? pick(DEFECTS) : undefined;
   const [needs, tables] = [defect && NEEDS[defect], shuffled(TABLES)];

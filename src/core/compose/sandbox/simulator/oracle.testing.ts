@@ -9,21 +9,28 @@ import { ROUTE } from './designs.testing.ts';
 import { WEB, World, type Application } from './world.testing.ts';
 
 export const JUDGED_FAULTS = ['cut', 'kill', 'twice'] as const;
-type Fault = 'cut-before' | 'cut-after' | 'kill' | 'hold';
+/** Each with the check that must find what it does. Under `outage`, the call's first retries fail too. */
+const CHECKS = { 'cut-before': 'cut', 'cut-after': 'cut', outage: 'cut', kill: 'kill', hold: 'twice' } as const;
+type Fault = keyof typeof CHECKS;
+const OUTAGE_CALLS = 5;
 /** `state` is the final one. */
 type Ending = { successes: number; state: string; calls: string[] };
 
 /** Longer than any backoff and sweep together. */
-const FINAL_MS = 100_000;
+const FINAL_MS = 180_000;
 const HOLD_MS = 200;
 /** A time of last use, a cache, a rate limit and a queue's entries are no part of it. */
 const [IRRELEVANT_TABLE, DATA_KEYS] = ['users', ['cart:7', 'credits:7']];
 
 /** Random tokens lose their value, and times keep only their month. */
 function meaningOf(value: Cell): Cell {
-  if (typeof value === 'number' && value > 1e9) return new Date(value * (value > 1e12 ? 1 : 1_000)).toISOString().slice(0, 7);
+  if (typeof value === 'number' && value > 1e9)
+    return new Date(value * (value > 1e12 ? 1 : 1_000)).toISOString().slice(0, 7);
   if (typeof value !== 'string') return value;
-  return value.replace(/^[\da-f-]{36}$/, 'token').replace(/(\d{4}-\d\d)-\d\dT[\d:.]+Z/, '$1').replace(/\d{10,}/, 'time');
+  return value
+    .replace(/^[\da-f-]{36}$/, 'token')
+    .replace(/(\d{4}-\d\d)-\d\dT[\d:.]+Z/, '$1')
+    .replace(/\d{10,}/, 'time');
 }
 
 function stateOf({ database, redis, charges }: World): string {
@@ -45,7 +52,7 @@ function endingOf(application: Application, requestCount: number, fault?: Fault,
       responses.push(world.request(ROUTE));
       return clock.sleep(HOLD_MS).then(() => 'pass');
     }
-    if (fault !== 'kill') return fault ?? 'pass';
+    if (fault !== 'kill') return fault === 'cut-after' ? fault : 'cut-before';
     await services.kill(caller).then(services.awaitRunning);
     return 'cut-before';
   };
@@ -60,7 +67,13 @@ function endingOf(application: Application, requestCount: number, fault?: Fault,
         counts.set(`${peer} ${name}`, count);
         const call = `${peer} ${name} ${count}`;
         if (callee !== WEB && role === 'write') calls.push(call);
-        void (call === target ? verdictOn(peer) : Promise.resolve('pass' as const)).then((verdict) => decide(id, verdict));
+        const earlier = Array.from(
+          { length: fault === 'outage' ? OUTAGE_CALLS : 1 },
+          (_, age) => `${peer} ${name} ${count - age}`,
+        );
+        void (earlier.includes(target ?? '') ? verdictOn(peer) : Promise.resolve('pass' as const)).then((verdict) =>
+          decide(id, verdict),
+        );
       },
     });
     for (let sent = 0; sent < requestCount; sent += 1) await responses[responses.push(world.request(ROUTE)) - 1];
@@ -75,12 +88,12 @@ function endingOf(application: Application, requestCount: number, fault?: Fault,
 export async function wrongStatesOf(application: Application): Promise<Partial<Record<string, string>>> {
   const [nothing, once, twice] = await Promise.all([0, 1, 2].map((count) => endingOf(application, count)));
   const wrong: Record<string, string> = {};
-  for (const fault of ['cut-before', 'cut-after', 'kill', 'hold'] as const)
+  for (const [fault, name] of Object.entries(CHECKS) as [Fault, string][])
     for (const call of once?.calls ?? []) {
-      const name = { 'cut-before': 'cut', 'cut-after': 'cut', kill: 'kill', hold: 'twice' }[fault];
       if (name in wrong) break;
       const { successes, state } = await endingOf(application, 1, fault, call);
-      const allowed = fault === 'hold' ? [twice, ...(successes < 2 ? [once] : [])] : [once, ...(successes === 0 ? [nothing] : [])];
+      const allowed =
+        fault === 'hold' ? [twice, ...(successes < 2 ? [once] : [])] : [once, ...(successes === 0 ? [nothing] : [])];
       if (!allowed.some((ending) => ending?.state === state && ending.successes >= successes * +(fault === 'hold')))
         wrong[name] = `${fault} at ${call}`;
     }

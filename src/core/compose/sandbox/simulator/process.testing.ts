@@ -72,7 +72,9 @@ export class Process implements Caller {
 
   #sqlIn(session: { transaction: Transaction; port: number } | null): Sql {
     const run = <Result>(command: string, work: (transaction: Transaction) => Result | Promise<Result>) => {
-      const role = command.startsWith('SELECT') ? ({ role: 'read' } as const) : { role: 'write' as const, ...writeOf(command) };
+      const role = command.startsWith('SELECT')
+        ? ({ role: 'read' } as const)
+        : { role: 'write' as const, ...writeOf(command) };
       return this.#statement(session?.port ?? this.#world.nextPort(), { command, ...role }, async () => {
         if (session) return work(session.transaction);
         const single = new Transaction(this.#world.database);
@@ -113,7 +115,13 @@ export class Process implements Caller {
   charge(cents: number, key?: string): Promise<void> {
     const content = String(cents);
     const call: Call = {
-      ...{ to: PROVIDER, protocol: 'http', callerPort: this.#world.nextPort(), command: 'POST /charges', role: 'write' },
+      ...{
+        to: PROVIDER,
+        protocol: 'http',
+        callerPort: this.#world.nextPort(),
+        command: 'POST /charges',
+        role: 'write',
+      },
       write: key === undefined ? 'once' : 'idempotent',
       ended: { hash: key ?? content, content },
     };

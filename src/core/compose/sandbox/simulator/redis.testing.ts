@@ -82,6 +82,7 @@ export class Redis {
         store: REDIS,
         table: key.replace(/:.*/, ':*'),
         key: Object.keys(old[index] ?? now[index] ?? {}).slice(0, -2),
+        ttlMs: Math.max(saved.get(key)?.endMs ?? 0, present.get(key)?.endMs ?? 0),
         before: old[index] ?? null,
         after: now[index] ?? null,
       })).filter(({ before, after }) => JSON.stringify(before) !== JSON.stringify(after));

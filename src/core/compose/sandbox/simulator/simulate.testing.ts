@@ -28,7 +28,10 @@ async function runSmokeTest(world: World, routes: readonly string[], journey: Jo
   await journey.end();
 }
 
-export function simulate(application: Application, { seed = 1, limitMs, ...options }: Options = {}): Promise<Simulation> {
+export function simulate(
+  application: Application,
+  { seed = 1, limitMs, ...options }: Options = {},
+): Promise<Simulation> {
   const world = new World(application, seed);
   const { clock, stores, services, network } = world;
   const stop = new AbortController();
@@ -49,7 +52,11 @@ export function simulate(application: Application, { seed = 1, limitMs, ...optio
     await runSmokeTest(world, Object.keys(application.routes), journey);
     if (limitMs !== undefined) void clock.sleep(limitMs).then(() => stop.abort());
     const reads = Object.keys(application.routes).flatMap((route) => route.match(/(?<=^GET ).*/) ?? []);
-    const writes = writesOf(journey, EVERY_WRITE, reads.map((path) => `GET ${WEB}:80${path}`));
+    const writes = writesOf(
+      journey,
+      EVERY_WRITE,
+      reads.map((path) => `GET ${WEB}:80${path}`),
+    );
     const observer = { assessment, record, onCheck: () => undefined, onFault: () => undefined };
     await runExperiments(
       { ...host, gates, journey },

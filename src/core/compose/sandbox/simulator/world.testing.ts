@@ -64,7 +64,15 @@ export class World {
     web.onExit.add(onExit);
     const status = await this.network
       .call(client, { to: WEB, protocol: 'http', command: route, role, callerPort }, () =>
-        Promise.race([exit.promise, handler ? handler(web).then((chosen) => chosen ?? 200, () => 500) : 404]),
+        Promise.race([
+          exit.promise,
+          handler
+            ? handler(web).then(
+                (chosen) => chosen ?? 200,
+                () => 500,
+              )
+            : 404,
+        ]),
       )
       .finally(() => web.onExit.delete(onExit));
     const body = JSON.stringify(status === 200 ? {} : { error: 'failed' });
@@ -89,7 +97,11 @@ export class World {
         { name: DATABASE, system: 'postgres', nodes: [DATABASE] },
         { name: REDIS, system: 'redis', nodes: [REDIS] },
       ],
-      files: { listing: { databases: [], tables: [], untracked: [], unmanaged: [] }, call: nothing, steps: async () => [] },
+      files: {
+        listing: { databases: [], tables: [], untracked: [], unmanaged: [] },
+        call: nothing,
+        steps: async () => [],
+      },
       untracked: [],
       tables: database.tables.map((table) => ({ store: DATABASE, table, references: {} })),
       save: async () => states.push((base = snapshot())) - 1,
@@ -99,8 +111,10 @@ export class World {
         database.state = database.snapshot(base.tables);
         redis.restore(base.keys);
       },
-      changes: () => clock.sleep(2).then(() => [...database.changesSince(base.tables), ...redis.changesSince(base.keys)]),
-      rows: async (store, table) => database.rowsOf(table).map((after) => ({ store, table, key: ['id'], before: null, after })),
+      changes: () =>
+        clock.sleep(2).then(() => [...database.changesSince(base.tables), ...redis.changesSince(base.keys)]),
+      rows: async (store, table) =>
+        database.rowsOf(table).map((after) => ({ store, table, key: ['id'], before: null, after })),
       add: () => Promise.reject(new Error('not simulated')),
       spare: nothing,
       async skipIds(count) {

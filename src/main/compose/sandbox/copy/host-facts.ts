@@ -11,6 +11,26 @@ const SYSTEM_FOLDER = /^\/(?:proc|sys|dev|run|boot|lost\+found|orrery)(?:\/|$)/;
 /** These separate the options of an overlay. */
 const SEPARATOR = /[,:]/;
 
+/** The system's own sockets are left out, because the C library tries some of them for every lookup. */
+const DATABASE_SOCKET = /\/(?:\.s\.PGSQL\.\d+|(?:mysql|maria|redis|valkey|mongo|memcache)[\w.-]*\.sock)$/;
+const LISTENING = '0A';
+
+function serversOfHost(): HostFacts['servers'] {
+  const linesOf = (table: string): string[][] =>
+    existsSync(`/proc/net/${table}`)
+      ? readFileSync(`/proc/net/${table}`, 'utf8')
+          .split('\n')
+          .map((line) => line.trim().split(/\s+/))
+      : [];
+  const ports = ['tcp', 'tcp6']
+    .flatMap(linesOf)
+    .flatMap(([, address = '', , state]) => (state === LISTENING ? Number.parseInt(address.slice(-4), 16) : []));
+  const sockets = linesOf('unix').flatMap(({ 7: socket = '' }) =>
+    DATABASE_SOCKET.test(socket) ? socket.replace(/^\/var\/run\//, '/run/') : [],
+  );
+  return [...new Set([...ports, ...sockets])];
+}
+
 export function hostFactsOf({ folder, env }: HostApp, image: string): HostFacts {
   const isFolder = (one: string): boolean => existsSync(one) && statSync(one).isDirectory();
   const topFolders = readdirSync('/')
@@ -38,6 +58,7 @@ export function hostFactsOf({ folder, env }: HostApp, image: string): HostFacts 
     node,
     user: `${process.getuid?.()}:${process.getgid?.()}`,
     topFolders: Object.fromEntries(topFolders),
+    servers: serversOfHost(),
     fileSystems: [...new Set(['/', ...mountPoints.filter((point) => needed.some((one) => isWithin(one, point)))])],
   };
 }

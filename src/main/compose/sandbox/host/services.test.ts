@@ -50,9 +50,10 @@ test.each([
     refresh: async () => undefined,
   };
   const calls: string[] = [];
-  await new ContainerServices({ session, client: { call: (method: string) => calls.push(method) } } as never).endIfCrashed(
-    'worker',
-  );
+  await new ContainerServices({
+    session,
+    client: { call: (method: string) => calls.push(method) },
+  } as never).endIfCrashed('worker');
   expect(calls).toEqual(expected);
 });
 

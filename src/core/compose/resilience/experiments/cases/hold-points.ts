@@ -5,6 +5,19 @@ import type { NormalOutcome, UsualCall } from '../noise/normal-outcome.ts';
 import { callKey, endsTransaction, isInsert, isWrite, pointKey, uses } from '../model/calls.ts';
 import { at, hasJobs, isTried, isUpdatedByJob, matters, unitsOf, type Unit } from '../noise/steps.ts';
 
+/** A key that expires counts too if the write has read it, and changes it before anything else. It may be what keeps a second request out. */
+function heldUnitsOf(normal: NormalOutcome): Unit[] {
+  const units = unitsOf(normal);
+  const lasting = units.filter(
+    (unit) => matters(normal, unit) && (!normal.isQueue(unit.last.to) || normal.mayWriteBesideQueue(unit.last)),
+  );
+  const followsRead = ({ last }: Unit): boolean =>
+    normal.setting.keyStores.includes(last.to) &&
+    normal.calls.slice(0, normal.calls.indexOf(last)).some(({ role, to }) => role === 'read' && to === last.to);
+  const guard = normal.hasExpiring && units.slice(0, Math.max(0, units.indexOf(lasting[0] as Unit))).find(followsRead);
+  return guard ? [guard, ...lasting] : lasting;
+}
+
 /**
  * Where the write waits while `other` runs: before each unit's first write, and before a later one if the transaction has
  * just read a table that `other` changes and it has not written itself. A later unit that only adds rows, of which `other`
@@ -55,8 +68,7 @@ export function holdsOf(normal: NormalOutcome, other = normal): Action[] {
       (calls.some(replaces) || own.slice(start + 1).some(looks) || calls.some(({ readsToo }) => readsToo))
     );
   };
-  return unitsOf(normal)
-    .filter((unit) => matters(normal, unit) && (!normal.isQueue(unit.last.to) || normal.mayWriteBesideQueue(unit.last)))
+  return heldUnitsOf(normal)
     .filter((unit, index) => index === 0 || !isIndependent(unit))
     .flatMap((unit) => {
       const { calls, last } = unit;

@@ -44,7 +44,8 @@ function resultOfClaim({ effect }: NormalOutcome, units: readonly Unit[]): Unit 
  * that the request has called, it may acknowledge its job early, so it is also killed before the work that follows.
  */
 export function killsOf(normal: NormalOutcome, canKill: (service: string) => boolean): Action[] {
-  const units = unitsOf(normal).filter((unit) => matters(normal, unit));
+  const mayExpire = ({ last }: Unit): boolean => normal.hasExpiring && normal.setting.keyStores.includes(last.to);
+  const units = unitsOf(normal).filter((unit) => matters(normal, unit) || (mayExpire(unit) && !unit.last.isJob));
   const { job = [], request = [] } = Object.groupBy(units, ({ last }) => (last.isJob ? 'job' : 'request'));
   const byService = (some: Unit[]): Unit[][] => [...Map.groupBy(some, ({ last }) => last.from).values()];
   const stays = ({ calls }: Unit): boolean =>

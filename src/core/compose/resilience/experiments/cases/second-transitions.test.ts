@@ -20,9 +20,9 @@ test.each([
   const notes = new Notes([{ request: 'POST /orders/*/close', appended: [] }]).learn(0, { rows: after(1) });
   const inTurn = notes.run({ write: 0, sent: [0, 0] }, { rows: after(2) });
   const moved = amountsMovedAgain(notes.experiments.normalOf(0), inTurn);
-  expect(moved.map((one) => isDueOnce(one, { rows: after(1), request: body, steps: [] }, Date.parse('2027-01-02')))).toEqual([
-    isWrong,
-  ]);
+  expect(
+    moved.map((one) => isDueOnce(one, { rows: after(1), request: body, steps: [] }, Date.parse('2027-01-02'))),
+  ).toEqual([isWrong]);
 });
 
 const booked = { lowered: ['db: shows.n'], changed: ['db: bookings', 'db: shows'] };
@@ -45,5 +45,7 @@ test.each([
   const notes = new Notes([{ request: 'POST /bookings/*/close', appended: [] }], numbers);
   const normal = notes.learn(0, { rows: after(1) }).experiments.normalOf(0);
   const moved = amountsMovedAgain(normal, notes.run({ write: 0, sent: [0, 0] }, { rows: after(2) }));
-  expect(moved.some((one) => isDueOnce(one, { rows: after(1), request, steps: [step] }, Date.parse('2027-01-02')))).toBe(isWrong);
+  expect(
+    moved.some((one) => isDueOnce(one, { rows: after(1), request, steps: [step] }, Date.parse('2027-01-02'))),
+  ).toBe(isWrong);
 });

@@ -46,9 +46,7 @@ export function amountsMovedAgain(normal: NormalOutcome, inTurn: Experiment): Mo
 export function isDueOnce({ column, by, records, addsRows }: Moved, sent: Sent, nowMs: number): boolean {
   const own = sent.rows.filter((row) => records.includes(placeOf(row)));
   const renews = own.some(({ before, after }) =>
-    Object.entries((before && after) ?? {}).some(
-      ([name, to]) => before?.[name] !== to && isFuture(to, nowMs),
-    ),
+    Object.entries((before && after) ?? {}).some(([name, to]) => before?.[name] !== to && isFuture(to, nowMs)),
   );
   if (renews || own.length === 0) return false;
   const isNamed = [...sent.request.matchAll(NAMED_NUMBER)].some(

@@ -31,10 +31,17 @@ const cellsIn = (changes: readonly Change[], one: Cell): Change['cells'][string]
   rowsIn(changes, one).flatMap(({ cells }) => cells[one.column] ?? []);
 const callsTo = (calls: readonly ExperimentCall[], one: Difference): ExperimentCall[] =>
   calls.filter((call) => placeUsedBy(call) === placeOf(one));
-const usualIn = ({ normals, comparisons }: Case): Change[] => [
+
+/** A large write has thousands of differences, and each asks for this. */
+function oncePerCase<Result>(compute: (one: Case) => Result): (one: Case) => Result {
+  const results = new WeakMap<Case, Result>();
+  return (one) => results.get(one) ?? (results.set(one, compute(one)).get(one) as Result);
+}
+const usualIn = oncePerCase(({ normals, comparisons }) => [
   ...normals.flatMap(({ effect }) => effect),
   ...comparisons.flatMap(({ expected }) => expected),
-];
+]);
+const unfinishedOf = oncePerCase((one) => unfinishedIn(one.seen, usualIn(one)));
 const callsIn = ({ normals }: Case): ExperimentCall[] => normals.flatMap(({ calls }) => calls);
 
 /** What an error, a further delivery or any request notes: a row, a time, a count of requests, or a message to another service. */
@@ -103,7 +110,7 @@ const record: Covers = (difference, one) => {
   const { experiment, normals, seen } = one;
   const [normal, isRetry] = [normals[0], experiment.action?.isRetried === true];
   if (one.repeats || (isRace(experiment) && !hasFailure(one))) return false;
-  const [usual, unfinished] = [usualIn(one), unfinishedIn(seen, usualIn(one))];
+  const [usual, unfinished] = [usualIn(one), unfinishedOf(one)];
   if (isOtherState(difference)) return !hasSuccess(one) && !isRetry && !isAbandoned(one, unfinished);
   if (difference.op === 'insert' && difference.type === 'extra' && difference.column === undefined) {
     const lacksExpiry = unservedIn(normal, experiment).some((call) => setsExpiry(call) && call.to === difference.store);
@@ -198,9 +205,29 @@ const call: Covers = (difference, one, { differences, isNothing = false }) => {
   const usual = usualOf(difference);
   if (usual === undefined) return made.length > 0 || isNothing;
   const hasOneKey = usual.write === 'idempotent' && usual.hash !== undefined && difference.seen === 1;
-  const unfinished = unfinishedIn(one.seen, usualIn(one));
+  const unfinished = unfinishedOf(one);
   const isPending = difference.seen === 1 && !usual.isOneWay && unfinished.length > 0 && !isAbandoned(one, unfinished);
   return undoing.length > 0 || hasOneKey || isPending || !isLasting(one.normals, usual);
+};
+
+/** A call with other content may only name other ids, count its attempts, report a failure, or lack what could not be read. */
+const content: Covers = ({ op, type, store }, one, { expected }) => {
+  if (op !== 'call' || type !== 'value') return false;
+  const { experiment, normals, seen } = one;
+  const idsIn = (changes: readonly Change[]): string =>
+    String(
+      changes
+        .flatMap((row) =>
+          row.op === 'insert' && Object.values(row.cells).some(({ to }) => to === row.key)
+            ? `${placeOf(row)} ${row.key}`
+            : [],
+        )
+        .toSorted(),
+    );
+  const { action } = experiment;
+  const mayExplain =
+    hasFailure(one) || action?.isRead || action?.point.to === store || meetsJob(normals[0], experiment);
+  return !isInterruption(experiment) || mayExplain || idsIn(expected) !== idsIn(seen);
 };
 
 /** A message that was sent just before the fault. Nothing records it, so every design sends it again or risks never sending it. */
@@ -235,7 +262,10 @@ const queue: Covers = (difference, { normals, experiment }) =>
 const file: Covers = ({ store, op, type }) =>
   store === FILES && ((op === 'insert' && type === 'extra') || (op === 'delete' && type === 'missing'));
 
-const ALLOWANCES = Object.entries({ file, log, record, count, optional, call, message, queue }) as [Reason, Covers][];
+const ALLOWANCES = Object.entries({ file, content, log, record, count, optional, call, message, queue }) as [
+  Reason,
+  Covers,
+][];
 
 export const allowanceFor = (difference: Difference, one: Case, comparison: Comparison): Reason | undefined =>
   ALLOWANCES.find(([, covers]) => covers(difference, one, comparison))?.[0];

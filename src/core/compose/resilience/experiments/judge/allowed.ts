@@ -15,6 +15,7 @@ import { compare, NOTHING, outcomeOf, type Outcome } from './outcome.ts';
 import { compareRace } from './race.ts';
 import { compareReads } from './reads.ts';
 import type { Case, Comparison } from './verdict.ts';
+import { looseDifferencesOf } from './loose-differences.ts';
 
 type Comparisons = Case['comparisons'];
 
@@ -22,10 +23,11 @@ type Comparisons = Case['comparisons'];
 const UNASKED: Comparisons = [{ expected: [], differences: [], isPossible: true }];
 const UNCOMPARED: Comparisons = [{ ...UNASKED[0], doubt: message('resilience.write.no-reference') }];
 
-const beside = (expected: Outcome, seen: Outcome, isPossible = true): Comparison => ({
+const comparisonOf = (normal: NormalOutcome, expected: Outcome, seen: Outcome, isPossible = true): Comparison => ({
   expected: expected.changes,
   isNothing: expected === NOTHING,
   differences: compare(expected, seen),
+  loose: looseDifferencesOf([normal], expected, seen),
   isPossible,
 });
 
@@ -52,16 +54,19 @@ function compareRetry(index: ExperimentIndex, experiment: Experiment): Compariso
   const volatile = new Set(inTurn.flatMap(({ changes }) => [...orderedColumnsIn(normal, normal.compared(changes))]));
   const outcomeIn = (one: Experiment): Outcome => outcomeOf([normal], one, volatile);
   const [seen, isRefused] = [outcomeIn(experiment), !responses[1]?.isAcknowledged];
-  const once = beside(outcomeIn(normal.model ?? experiment), seen);
+  const once = comparisonOf(normal, outcomeIn(normal.model ?? experiment), seen);
   // What the first request has left must not keep out a second one that is accepted in turn.
   const isLockedOut = isRefused && once.differences.length > 0 && inTurn[0]?.responses[1]?.isAcknowledged === true;
   const isWrong = isLockedOut || once.differences.some(({ type }) => type === 'missing');
-  const lease = isRefused && isWrong && seen.changes.find((row) => isLease(normal, experiment, row));
+  const held = seen.expiring.find(({ op, store }) => op === 'insert' && normal.setting.keyStores.includes(store));
+  const hasLost = seen.expiring.some(({ op }) => op === 'delete');
+  const lease =
+    isRefused && isWrong && (seen.changes.find((row) => isLease(normal, experiment, row)) ?? (!hasLost && held));
   const doubt = lease && message('resilience.write.lease', { places: placeOf(lease), time: formatRoundedMs(waitedMs) });
   const twice = creatingCallsOf(normal).length > 0 && !responses[0]?.isAcknowledged ? [] : inTurn;
   return [
     { ...once, isPossible: !isLockedOut, ...(doubt && { doubt }) },
-    ...twice.map((one) => beside(outcomeIn(one), seen, !isLockedOut)),
+    ...twice.map((one) => comparisonOf(normal, outcomeIn(one), seen, !isLockedOut)),
   ];
 }
 
@@ -78,12 +83,12 @@ function compareSingle(index: ExperimentIndex, experiment: Experiment): Comparis
   const normal = index.normalOf(write);
   const seen = outcomeOf([normal], experiment);
   const isPossible = !isLeftOpen && (action?.type !== 'lag' || respondsAsUsual(normal, experiment));
-  const besideRun = (one: Experiment): Comparison => beside(outcomeOf([normal], one), seen, isPossible);
-  const everything = besideRun(normal.model ?? experiment);
+  const against = (one: Experiment): Comparison => comparisonOf(normal, outcomeOf([normal], one), seen, isPossible);
+  const everything = against(normal.model ?? experiment);
   if (responses.every(({ isAcknowledged }) => !isAcknowledged))
-    return [everything, beside(NOTHING, seen, isPossible), ...index.readsInPlaceOf(write).map(besideRun)];
+    return [everything, comparisonOf(normal, NOTHING, seen, isPossible), ...index.readsInPlaceOf(write).map(against)];
   const isSentAgain = action !== undefined && sent.length > 1 && !index.hasIdentity(write);
-  const [twice] = isSentAgain ? index.like({ write, sent }).slice(0, 1).map(besideRun) : [];
+  const [twice] = isSentAgain ? index.like({ write, sent }).slice(0, 1).map(against) : [];
   return twice === undefined ? [everything] : action?.isBusy ? [twice] : [everything, twice];
 }
 
@@ -92,7 +97,8 @@ function compareSingle(index: ExperimentIndex, experiment: Experiment): Comparis
  * for its state copies what another experiment has left there.
  */
 function compareLate(index: ExperimentIndex, experiment: Experiment): Comparison {
-  const late = beside(NOTHING, outcomeOf([index.normalOf(experiment.write)], experiment));
+  const normal = index.normalOf(experiment.write);
+  const late = comparisonOf(normal, NOTHING, outcomeOf([normal], experiment));
   const changed = index.setting.writes.flatMap((_, write) => index.normalOf(write).counted.map(({ to }) => to));
   const service = experiment.calls.find(({ role, to }) => role === 'read' && changed.includes(to))?.to;
   const isCopy = (one: Difference): boolean => one.op === 'update' && one.seen?.by === undefined;

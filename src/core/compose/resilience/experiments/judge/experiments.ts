@@ -12,6 +12,7 @@ import type { Verdict } from './verdict.ts';
 import { isShared, lacksSharedCount } from '../noise/log-tables.ts';
 import { meetsJob } from '../noise/steps.ts';
 import { TRIGGERS, type Cause } from '../model/write-row.ts';
+import { scheduledDoubtOf } from './scheduled-jobs.ts';
 
 export type Judgement = Verdict & {
   /** Null unless the outcome is weak. */
@@ -65,7 +66,10 @@ export class Experiments extends ExperimentIndex {
     const own = judge(one);
     const isOpen = needsRetry(one, own);
     const retry = isOpen ? this.like(retryOf(experiment)).findLast(({ isInForce }) => isInForce) : undefined;
-    const verdict = isOpen ? afterRetry(one, own, retry && caseOf(this, retry)) : own;
+    const final = isOpen ? afterRetry(one, own, retry && caseOf(this, retry)) : own;
+    const lacksWork = final.state === 'weak' && final.differences.some(({ type }) => type === 'missing');
+    const doubt = lacksWork && scheduledDoubtOf(one.normals[0], experiment);
+    const verdict: Verdict = doubt ? { ...final, state: 'unclear', doubt } : final;
     const damage = verdict.state === 'weak' ? damageOf(one, verdict, this.isDeletion(experiment.write)) : null;
     const differences = damage?.differences ?? [];
     const others = [...verdict.differences, ...verdict.reviews.map(({ difference }) => difference), ...one.pending];

@@ -1,7 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { RowChange } from '#protocol/store-changes.ts';
 import { at, call, deleted, inserted, Notes, updated, type Seen } from '../experiments.testing.ts';
-import { failingInRaces } from '../report/run-notes.ts';
 
 const WRITES = ['POST /a', 'POST /b'].map((request) => ({ request, appended: [] }));
 const CUT = { write: 0, sent: [0], action: at('cut-before', call('INSERT items')) };
@@ -268,16 +267,6 @@ describe('two requests at once', () => {
     expect(kindAtOnce([stock(9)], inTurn, { rows: [stock(9)], statuses: [200, 500] })).toBeNull();
     expect(kindAtOnce([stock(9)], inTurn, { rows: [], statuses: [500, 500] })).toBeNull();
     expect(kindAtOnce([stock(9)], inTurn, { rows: [stock(9)] })).toBe('race');
-  });
-
-  test('are named if one gets a server error that no order gives', () => {
-    const namedAfter = (inTurn: number, atOnce: number) => {
-      const notes = new Notes(WRITES).learn(0, { rows: [member(1)] });
-      notes.run({ write: 0, sent: [0, 0] }, { rows: [member(1)], statuses: [201, inTurn] });
-      notes.run(HOLD, { rows: [member(1)], statuses: [atOnce, 201] });
-      return failingInRaces(notes.experiments);
-    };
-    expect([namedAfter(409, 500), namedAfter(409, 409), namedAfter(500, 500)]).toEqual([['POST /a'], [], []]);
   });
 
   test('have no race if one times out during the hold, and repeats its call', () => {

@@ -5,7 +5,7 @@ import type { Case, Comparison, Verdict } from './verdict.ts';
 const BEST_FIRST: Verdict['state'][] = ['fine', 'review', 'unclear', 'weak'];
 
 function verdictOn(one: Case, comparison: Comparison): Verdict {
-  const { isPossible, shown, doubt } = comparison;
+  const { isPossible, shown, doubt, loose = [] } = comparison;
   const all = comparison.differences.map((difference) => ({
     difference,
     by: allowanceFor(difference, one, comparison),
@@ -13,8 +13,8 @@ function verdictOn(one: Case, comparison: Comparison): Verdict {
   const differences = all.flatMap(({ by, difference }) => (by ? [] : difference));
   const reviews = all.flatMap(({ by, difference }) => (by ? { by, difference } : []));
   const isWrong = differences.length > 0 || !isPossible;
-  const state = doubt ? 'unclear' : isWrong ? 'weak' : reviews.length > 0 ? 'review' : 'fine';
-  return { state, differences, reviews, isPossible, ...(shown && { shown }), ...(doubt && { doubt }) };
+  const state = doubt ? 'unclear' : isWrong ? 'weak' : reviews.length + loose.length > 0 ? 'review' : 'fine';
+  return { state, differences, reviews, loose, isPossible, ...(shown && { shown }), ...(doubt && { doubt }) };
 }
 
 /** The verdict by the allowed outcome that comes closest. */

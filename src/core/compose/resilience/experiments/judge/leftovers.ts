@@ -5,7 +5,7 @@ import type { NormalOutcome } from '../noise/normal-outcome.ts';
 import { createsKey, isWrite } from '../model/calls.ts';
 
 const insertsInto = (changes: readonly Change[], place: Pick<Change, 'store' | 'table'>): Change[] =>
-  changes.filter((row) => row.op === 'insert' && placeOf(row) === placeOf(place));
+  changes.filter(({ op, store, table }) => op === 'insert' && table === place.table && store === place.store);
 
 /** Whether a new row has another state than each of the `usual` ones, or a time where they have none, such as `deleted_at`. */
 export function isMarked(row: Change, usual: readonly Change[]): boolean {

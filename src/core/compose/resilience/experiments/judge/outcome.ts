@@ -2,14 +2,22 @@
 import type { Change, Experiment, ExperimentCall } from '../../recording/experiment-events.ts';
 import { compareCounts, differencesOf, type Difference } from '../model/differences.ts';
 import { placeOf, placeUsedBy } from '../model/places.ts';
-import type { NormalOutcome } from '../noise/normal-outcome.ts';
+import type { Classified, NormalOutcome } from '../noise/normal-outcome.ts';
 import { callKey, isWrite } from '../model/calls.ts';
-import { timesServed } from './served-calls.ts';
+import { steadyContentsOf, timesServed } from './served-calls.ts';
 
-type Served = { store: string; table: string; count: number };
-export type Outcome = { changes: Change[]; served: Map<string, Served> };
+type Served = {
+  store: string;
+  table: string;
+  count: number;
+  /** The further calls that have the generated content of an earlier one, by which their receiver may recognize them. */
+  repeats: number;
+  /** Empty unless the plain repeats agree on the content. */
+  contents: string[];
+};
+export type Outcome = Classified & { served: Map<string, Served> };
 
-export const NOTHING: Outcome = { changes: [], served: new Map() };
+export const NOTHING: Outcome = { changes: [], varying: [], expiring: [], served: new Map() };
 
 /** The tables that only the polls of the idle project have written to. */
 function polledIn(normals: readonly NormalOutcome[], { calls }: Experiment): Set<string> {
@@ -19,35 +27,61 @@ function polledIn(normals: readonly NormalOutcome[], { calls }: Experiment): Set
   return new Set(byPlace.flatMap(([place, same]) => (!own.has(place) && arePolls(same) ? place : [])));
 }
 
-/** `volatile` are further columns that vary by themselves. */
-export function outcomeOf(normals: readonly NormalOutcome[], experiment: Experiment, volatile?: Set<string>): Outcome {
-  const polled = polledIn(normals, experiment);
-  const changes = normals
-    .reduce((left, normal) => normal.compared(left, volatile), experiment.changes)
-    .filter((row) => !polled.has(placeOf(row)));
-  const made = Map.groupBy(
-    experiment.calls.filter(({ isUnserved }) => !isUnserved),
+function servedIn(normals: readonly NormalOutcome[], experiment: Experiment): Outcome['served'] {
+  const calls = experiment.calls.filter(({ isUnserved }) => !isUnserved);
+  const [made, served] = [Map.groupBy(calls, callKey), new Map<string, Served>()];
+  for (const [key, [first, ...same]] of Map.groupBy(
+    normals.flatMap(({ counted }) => counted),
     callKey,
-  );
-  const usual = [...new Set(normals)].flatMap((normal) => normal.counted);
-  const served: Outcome['served'] = new Map();
-  for (const [key, [first, ...same]] of Map.groupBy(usual, callKey))
-    if (first) {
-      const count = timesServed(normals, [first, ...same], made.get(key) ?? []);
-      served.set(key, { store: first.to, table: first.command ?? '', count });
-    }
-  const others = [...made.values()].flat().filter((call) => normals.every((normal) => normal.isUnusualWrite(call)));
-  for (const [key, [first, ...same]] of Map.groupBy(others, ({ to, command }) => `${to}: ${command}`))
-    if (first) served.set(key, { store: first.to, table: first.command ?? '', count: same.length + 1 });
-  return { changes, served };
+  )) {
+    if (first === undefined) continue;
+    const own = made.get(key) ?? [];
+    const count = timesServed(normals, [first, ...same], own);
+    const repeats = first.write === 'once' ? own.length - count : 0;
+    served.set(key, {
+      store: first.to,
+      table: first.command ?? '',
+      count,
+      repeats,
+      contents: steadyContentsOf(normals, key, own),
+    });
+  }
+  const unusual = calls.filter((call) => normals.every((normal) => normal.isUnusualWrite(call)));
+  for (const [key, [first, ...same]] of Map.groupBy(unusual, ({ to, command }) => `${to}: ${command}`))
+    if (first)
+      served.set(key, {
+        store: first.to,
+        table: first.command ?? '',
+        count: same.length + 1,
+        repeats: 0,
+        contents: [],
+      });
+  return served;
 }
 
-export function compare(expected: Outcome, seen: Outcome): Difference[] {
-  const countIn = ({ served }: Outcome, key: string): number => served.get(key)?.count ?? 0;
-  return [
-    ...differencesOf(expected.changes, seen.changes),
-    ...[...new Map([...expected.served, ...seen.served])].flatMap(([key, { store, table }]) =>
-      compareCounts({ store, table }, 'call', countIn(expected, key), countIn(seen, key)),
-    ),
-  ];
+/** `volatile` are further columns that vary by themselves. */
+export function outcomeOf(normals: readonly NormalOutcome[], experiment: Experiment, volatile?: Set<string>): Outcome {
+  const [distinct, polled] = [[...new Set(normals)], polledIn(normals, experiment)];
+  const isOwn = (row: Change): boolean => !polled.has(placeOf(row));
+  const all = distinct.reduce<Classified>((left, normal) => normal.classify(left, volatile), {
+    changes: experiment.changes.filter(isOwn),
+    varying: [],
+    expiring: experiment.expiring ?? [],
+  });
+  return { ...all, served: servedIn(distinct, experiment) };
 }
+
+function compareCalls(expected: Served | undefined, seen: Served | undefined): Difference[] {
+  const [{ store = '', table = '' } = {}, count] = [expected ?? seen, expected?.count ?? 0];
+  const isOther = (content: string): boolean => !expected?.contents.includes(content);
+  return count === seen?.count && expected?.contents.length && seen.contents.some(isOther)
+    ? [{ store, table, type: 'value', op: 'call', expected: count, seen: count }]
+    : compareCounts({ store, table }, 'call', count, seen?.count ?? 0);
+}
+
+export const compare = (expected: Outcome, seen: Outcome): Difference[] => [
+  ...differencesOf(expected.changes, seen.changes),
+  ...[...new Set([...expected.served.keys(), ...seen.served.keys()])].flatMap((key) =>
+    compareCalls(expected.served.get(key), seen.served.get(key)),
+  ),
+];

@@ -7,6 +7,7 @@ import type { ExperimentIndex } from '../noise/experiment-index.ts';
 import { isBookkeeping } from '../noise/queue-entries.ts';
 import { compare, outcomeOf, type Outcome } from './outcome.ts';
 import type { Case } from './verdict.ts';
+import { looseDifferencesOf } from './loose-differences.ts';
 
 /** What two writes change if neither affects the other. A row that both update shows as one change. */
 function sumOf(first: readonly Change[], second: readonly Change[]): Change[] {
@@ -62,13 +63,14 @@ export function compareRace(index: ExperimentIndex, experiment: Experiment): Cas
     acknowledged.every((own) => acknowledgedIn(reference).some((one) => one === own || deleteOneRecord));
   const sizeOf = (differences: readonly Difference[]): number =>
     differences.filter((one) => normals.every((normal) => !isBookkeeping(normal, [], one))).length;
-  const nothing: Experiment = { ...experiment, sent: [], changes: [], calls: [] };
+  const nothing: Experiment = { ...experiment, sent: [], changes: [], expiring: [], calls: [] };
   const [closest, ...others] = [...references, nothing]
     .filter((one) => one.sent.length >= acknowledged.length && acknowledged.every((own) => one.sent.includes(own)))
     .map((reference) => ({
       expected: outcomeIn(reference).changes,
       isNothing: reference === nothing,
       differences: compare(outcomeIn(reference), seen),
+      loose: looseDifferencesOf(normals, outcomeIn(reference), seen),
       isPossible: accepts(reference) && !exceedsLimit(reference),
     }))
     .toSorted((a, b) => Number(b.isPossible) - Number(a.isPossible) || sizeOf(a.differences) - sizeOf(b.differences));

@@ -38,8 +38,10 @@ export function needsRetry(one: Case, verdict: Verdict): boolean {
   if (verdict.state === 'weak') return isRepairable(one, verdict);
   // A second charge is the damage, so a failure after the first is always retried.
   const hasCreated = responses.length === 1 && !responses[0]?.isAcknowledged && createdIn(normals[0], experiment);
-  // A file that is left may keep the retry out, as a row may.
-  return hasCreated || verdict.reviews.some(({ by }) => by === 'record' || by === 'file');
+  // A file or a key that is left may keep the retry out, as a row may. So may a key that is gone.
+  const hasFailed = responses.length === 1 && !responses[0]?.isAcknowledged;
+  const hasMovedKey = hasFailed && verdict.loose.some(({ by }) => by === 'expiring');
+  return hasCreated || hasMovedKey || verdict.reviews.some(({ by }) => by === 'record' || by === 'file');
 }
 
 /** `retry` has the same fault, followed by the retry. Without one, nothing says that a charge comes only once. */

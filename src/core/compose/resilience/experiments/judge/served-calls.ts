@@ -32,3 +32,16 @@ export function timesServed(
   };
   return served.filter((call, index) => !served.slice(0, index).some((earlier) => isRecognized(call, earlier))).length;
 }
+
+/** The contents of the `served` calls, if all plain repeats of their write have sent the same under this key. */
+export function steadyContentsOf(
+  normals: readonly NormalOutcome[],
+  key: string,
+  served: readonly ExperimentCall[],
+): string[] {
+  const contentsOf = (calls: readonly ExperimentCall[]): string[] =>
+    calls.flatMap((call) => (callKey(call) === key && call.content) || []).toSorted();
+  const isSteady = ({ completeRepeats }: NormalOutcome): boolean =>
+    new Set(completeRepeats.map(({ calls }) => String(contentsOf(calls)))).size === 1;
+  return normals.every(isSteady) ? contentsOf(served) : [];
+}

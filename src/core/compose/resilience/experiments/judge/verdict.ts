@@ -9,9 +9,11 @@ import type { Reason } from '../model/write-row.ts';
 export type Comparison = {
   /** The changes of that run. */
   expected: readonly Change[];
-  /** Set if that run is none: no request at all. */
+  /** Set if that run sends no request. */
   isNothing?: boolean;
   differences: Difference[];
+  /** The differences that are no weak spot by themselves. */
+  loose?: Review[];
   /** False if that run does not give the experiment's responses, as when it refuses a request that has succeeded. */
   isPossible: boolean;
   /** The fields of reads that show the differences, where those only name tables. */
@@ -44,4 +46,5 @@ export type Verdict = Pick<Comparison, 'isPossible' | 'shown' | 'doubt'> & {
   differences: Difference[];
   /** The differences that an allowance covers. */
   reviews: Review[];
+  loose: Review[];
 };

@@ -6,14 +6,14 @@ import { placeOf } from './places.ts';
 /**
  * One way in which an outcome differs from the expected one. It is stored and printed as JSON.
  * - `missing`, `extra`: a change that only the expected, or only the seen outcome has.
- * - `value`: both change the same thing, to different values.
+ * - `value`: both change the same thing, to different values, or make the same call with different contents.
  */
 export type Difference = { type: 'missing' | 'extra' | 'value'; store: string; table: string } & (
   | { op: 'insert' | 'delete' | 'call'; column?: undefined; expected: number; seen: number }
   | { op: 'insert' | 'update'; column: string; expected: ChangedCell | null; seen: ChangedCell | null }
 );
 
-/** Pairing new rows takes quadratic time. Beyond this number, only their counts are compared. */
+/** Pairing new rows takes quadratic time. Beyond this number, they are compared column by column. */
 export const PAIRED_ROWS_MAX = 200;
 
 /** The `masked` of a value of which only the presence is compared. No value has this number. */
@@ -125,11 +125,33 @@ function pairRows(
 /** New rows have no identity across experiments. */
 function compareInserts(table: Table, expected: Change[], seen: Change[]): Difference[] {
   const counts = compareCounts(table, 'insert', expected.length, seen.length);
-  if (Math.max(expected.length, seen.length) > PAIRED_ROWS_MAX) return counts;
+  if (Math.max(expected.length, seen.length) > PAIRED_ROWS_MAX)
+    return counts.length > 0 ? counts : compareColumns(table, expected, seen);
   const { values } = pairRows(table, 'insert', expected, seen);
   const named = new Set(values.map(({ column }) => column));
   const repeated = counts.length > 0 ? [] : repeatedValuesIn(table, expected, seen);
   return [...counts, ...values, ...repeated.filter(({ column }) => !named.has(column))];
+}
+
+/** The cells of each side that the other lacks, where equal ones count separately. */
+function unmatched(sides: ChangedCell[][], keyOf: (cell: ChangedCell) => number): ChangedCell[][] {
+  const groups = sides.map((cells) => Map.groupBy(cells, keyOf));
+  return groups.map((own, side) => [...own].flatMap(([key, cells]) => cells.slice(groups[1 - side]?.get(key)?.length)));
+}
+
+/** For each column, a value that only one side has. It does not show two rows that have swapped a value. */
+function compareColumns(table: Table, expected: Change[], seen: Change[]): Difference[] {
+  const columns = new Set([...expected, ...seen].flatMap(({ cells }) => Object.keys(cells)));
+  return [...columns].flatMap((column): Difference | [] => {
+    const sides = [expected, seen].map((rows) => rows.flatMap(({ cells }) => cells[column] ?? []));
+    const [wanted = null, found = null] = [
+      (cell: ChangedCell) => cell.to,
+      (cell: ChangedCell) => cell.masked ?? cell.to,
+    ]
+      .reduce(unmatched, sides)
+      .map(([cell]) => cell);
+    return wanted || found ? { ...table, type: 'value', op: 'insert', column, expected: wanted, seen: found } : [];
+  });
 }
 
 /** In a young table a position or a number equals the new ids, and matches as those do. It must still differ from row to row. */

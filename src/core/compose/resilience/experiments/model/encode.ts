@@ -33,6 +33,12 @@ export type Circumstances = {
   statuses?: readonly (number | null)[];
 };
 
+/** Between the usual times to live of two and three minutes. */
+const LASTING_MS = 150_000;
+
+const expires = ({ key, before, after }: RowChange): boolean =>
+  key[0] === 'key' && (after ?? before)?.['expires'] === true;
+
 function identityOf({ key, before, after }: RowChange): Cell {
   const whole = after ?? before ?? {};
   const identity = key.length === 0 ? Object.values(whole) : key.map((name) => whole[name] ?? null);
@@ -84,8 +90,18 @@ export class Values {
     return this.#texts[id]?.includes(`\\"${name}\\":`) === true;
   }
 
-  /** Leaves out entries that expire: they are caches, sessions and locks. */
-  encode(rows: readonly RowChange[], { prepared = [], issued = [], statuses = [] }: Circumstances = {}): Change[] {
+  /** Without the keys that expire. */
+  encode(rows: readonly RowChange[], circumstances: Circumstances = {}): Change[] {
+    return this.#encode(rows, circumstances, (row) => !expires(row));
+  }
+
+  /** The keys that expire, but are left after the longest wait. `ageMs` is the time since their experiment began. */
+  encodeExpiring(rows: readonly RowChange[], ageMs: number): Change[] {
+    return this.#encode(rows, {}, (row) => expires(row) && (row.ttlMs ?? 0) + ageMs > LASTING_MS);
+  }
+
+  #encode(rows: readonly RowChange[], circumstances: Circumstances, isChosen: (row: RowChange) => boolean): Change[] {
+    const { prepared = [], issued = [], statuses = [] } = circumstances;
     const positions = new Map(
       [
         ...Map.groupBy(
@@ -105,10 +121,9 @@ export class Values {
         ),
       ),
     );
-    return withRenewedTimes(rows).flatMap((row) => {
+    return withRenewedTimes(rows.filter(isChosen)).map((row) => {
       const { store, table, key, before, after } = row;
       const whole = after ?? before ?? {};
-      if (key[0] === 'key' && whole['expires'] === true) return [];
       const op = before === null ? 'insert' : after === null ? 'delete' : 'update';
       const id = this.#idOf(positions.get(`${placeOf(row)} ${identityOf(row)}`) ?? identityOf(row));
       const cells = after === null ? {} : this.#cellsOf(before, after, newIds);

@@ -21,6 +21,9 @@ export const isInterruption = ({ action }: Pick<ExperimentPlan, 'action'>): bool
 export const endsCaller = ({ action }: Pick<ExperimentPlan, 'action'>): boolean =>
   action?.type === 'kill' || action?.type === 'stop';
 
+export const endsProcess = (experiment: Experiment): boolean =>
+  experiment.hasCrashed ?? (endsCaller(experiment) || experiment.action?.type === 'restart');
+
 /** Whether a later write is sent while the job of the first is running. */
 export const isFollowUp = ({ action }: Pick<ExperimentPlan, 'action'>): boolean =>
   action?.type === 'follow-up' || action?.type === 'stale-edit';

@@ -1,7 +1,7 @@
 /** The results of a sandbox's experiments, as they are stored and printed as JSON. They hold no value of any row. */
 import type { ServiceEdge } from '../../edge.ts';
 import type { LogLine } from '../../logs/circumstances.ts';
-import type { ResilienceMessage } from '../../message.ts';
+import { message, type ResilienceMessage } from '../../message.ts';
 import type { Setup, WriteFault } from '../../recording/experiment-events.ts';
 import type { WeaknessKind } from '../../weakness-kind.ts';
 import type { Difference } from './differences.ts';
@@ -28,9 +28,9 @@ export const TRIGGERS = [
   'deviation',
 ] as const;
 
-/** Why a difference is shown for review: an allowance covers it, or a retry has completed the write. */
-export const REASONS = ['log', 'record', 'count', 'optional', 'call', 'message', 'queue', 'file', 'retry'] as const;
-export type Reason = (typeof REASONS)[number];
+type Allowance = 'log' | 'record' | 'count' | 'optional' | 'call' | 'content' | 'message' | 'queue' | 'file';
+/** Why a difference is shown for review: an allowance covers it, it is a loose one, or a retry has completed the write. */
+export type Reason = Allowance | 'varying' | 'expiring' | 'repeat' | 'retry';
 
 /** What tells one defect from another. */
 export type Cause = {
@@ -71,6 +71,12 @@ export type WriteWeakness = Cause &
     isKnown?: true;
     said: ResilienceMessage;
     when: ResilienceMessage;
+    /** Every fault that shows it, if there are several. */
+    points?: ResilienceMessage[];
+    /** What a failed request has deleted. */
+    lost?: string;
+    /** Set if a worker takes its jobs from one of its tables. */
+    holdsJobs?: true;
     /** The statements around the fault. */
     order?: ResilienceMessage[];
     remedy: ResilienceMessage;
@@ -88,10 +94,16 @@ export type WriteCell = Coverage & {
   state: 'fine' | 'review' | 'weak' | 'unclear' | 'none';
   said: ResilienceMessage[];
   weaknesses: WriteWeakness[];
-  /** Why a weak check may have further weak spots. */
+  /** The wrong outcomes that have not had their long wait, in which a late job may repair them. */
+  provisional?: WriteWeakness[];
+  /** What was logged during a race that is shown for review. */
+  log?: LogLine[];
+  /** Why a check may have further weak spots. */
   doubt?: ResilienceMessage;
   /** The weak spots that an earlier run found here. `reason` says why this run does not show the fix. */
   retested?: (Cause & { reason?: ResilienceMessage })[];
+  /** The faults that showed a weak spot in an earlier run, and no longer do, although others still show it. */
+  cleared?: ResilienceMessage[];
 };
 
 export type WriteRow = {
@@ -109,6 +121,9 @@ export type WriteRow = {
   reason?: ResilienceMessage;
 };
 
+/** By write, the tables that it changed in an earlier run, and the faults that may wait because they have had their turn. */
+export type Covered = Record<string, { changes: string[]; faults: WriteFault[] }>;
+
 export type SandboxSummary = {
   faults: WriteFault[];
   experiments: number;
@@ -118,6 +133,16 @@ export type SandboxSummary = {
 };
 
 export const hasVerdict = ({ state }: WriteCell): boolean => state !== 'unclear' && state !== 'none';
+
+export const suspicionOf = ({ said, when }: WriteWeakness): ResilienceMessage[] => [
+  said,
+  when,
+  message('resilience.write.provisional'),
+];
+
+export const UNFINISHED = 'resilience.write.unfinished';
+/** False for a check that had found or suspected something when the run was stopped. */
+export const isFinished = ({ doubt }: WriteCell): boolean => doubt?.text !== UNFINISHED;
 
 export const isExcluded = ({ reason }: WriteRow): boolean => reason?.text === 'resilience.write.untested.excluded';
 
@@ -129,6 +154,9 @@ export const lacksVerdict = (row: WriteRow): boolean =>
 
 /** A number tells the rows of equal labels apart. */
 export const withoutNumber = (request: string): string => request.replace(/ \(\d+\)$/, '');
+
+/** A label without what tells the variants of a route apart. That depends on the other writes of the smoke test. */
+export const routeOf = (request: string): string => withoutNumber(request).replace(/ #\S+$/, '');
 
 export const valueKey = (runMs: number, id: number): string => `${runMs}.v${id}`;
 

@@ -28,6 +28,10 @@ export class ExperimentIndex {
   readonly untested = new Map<number, ResilienceMessage>();
   /** By write, what Orrery could not see of it. */
   readonly blindSpots = new Map<number, ResilienceMessage>();
+  /** The experiments that have ended before their long wait. */
+  readonly provisional: Experiment[] = [];
+  /** The job tables of the workers that are kept stopped. */
+  readonly stoppedQueues = new Set<string>();
   readonly #derived = new Map<number, EventOf<'write-derived'>>();
   readonly #tested = new Set<string>();
   /** By the write whose state they start from. */
@@ -45,6 +49,7 @@ export class ExperimentIndex {
     if (event.type === 'logged') this.logs.add(event);
     else if (event.type === 'write-untested') this.untested.set(event.write, event.reason);
     else if (event.type === 'write-unclear') this.blindSpots.set(event.write, event.reason);
+    else if (event.type === 'provisional') this.provisional.push(event);
     else if (event.type === 'write-derived') this.#derived.set(event.write, event);
     else if (event.type === 'write-tested') this.#tested.add(`${event.write} ${event.fault}`);
     else if (event.type === 'background') this.#addBackground(event);
@@ -74,8 +79,10 @@ export class ExperimentIndex {
       const places = this.normalOf(write).effect.map(placeOf);
       if (places.length > 0 && places.every((place) => shortLived.includes(place))) this.#inSession.add(write);
     }
-    for (const queue of queues) this.#jobTables.add(queue);
-    for (const table of cleaned) this.#jobTables.delete(table);
+    for (const tables of [this.#jobTables, this.stoppedQueues]) {
+      for (const queue of queues) tables.add(queue);
+      for (const table of cleaned) tables.delete(table);
+    }
     this.setting = {
       ...this.setting,
       background: [...this.setting.background, ...calls],

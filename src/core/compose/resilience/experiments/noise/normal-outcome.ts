@@ -2,10 +2,12 @@
 import { destinationFilter } from '../../destination-filter.ts';
 import type { EventOf } from '../../recording/events.ts';
 import type { Change, ChangedCell, Experiment, ExperimentCall, Point } from '../../recording/experiment-events.ts';
-import { columnOf, differencesOf, volatileColumns, type Difference } from '../model/differences.ts';
+import { columnOf, differencesOf, STAMP, volatileColumns, type Difference } from '../model/differences.ts';
 import { placeOf, placeUsedBy } from '../model/places.ts';
 import { Interchangeable } from './interchangeable.ts';
-import { isOwnKey, mayMoveJob } from './queue-keys.ts';
+import { withoutIdlePolls } from './idle-polls.ts';
+import { cellKey, constantColumnsOf, steadyCellsOf, withoutValue } from './steady-values.ts';
+import { isBesideQueue, isOwnKey, mayMoveJob } from './queue-keys.ts';
 import type { Sequence } from './sequences.ts';
 import { Stamps } from './stamps.ts';
 import { replacesRows, transientPlacesOf } from './undone-steps.ts';
@@ -16,6 +18,16 @@ export type Setting = Omit<EventOf<'sandbox'>, 'type'> & Pick<EventOf<'backgroun
 /** A write call that every plain repeat has made. */
 export type UsualCall = ExperimentCall & Pick<Point, 'nth'>;
 
+/** An experiment's changes without its noise, by how they can be compared. */
+export type Classified = {
+  /** By their values. */
+  changes: Change[];
+  /** The cells whose values vary by themselves. They must still be written. */
+  varying: Change[];
+  /** The keys and sessions that expire. */
+  expiring: Change[];
+};
+
 /** Numbers each call among those of its name. */
 function numbered(calls: readonly ExperimentCall[]): UsualCall[] {
   const counts = new Map<string, number>();
@@ -24,39 +36,6 @@ function numbered(calls: readonly ExperimentCall[]): UsualCall[] {
     counts.set(callKey(call), nth + 1);
     return { ...call, nth };
   });
-}
-
-/** Sidekiq acknowledges nothing: it pops the next job right after its work. What follows is its heartbeat. */
-function popsNextJob({ calls }: Experiment, worker: string, queues: ReadonlySet<string>): boolean {
-  const own = calls.filter((call) => call.from === worker && call.isJob && isWrite(call));
-  return own[own.findLastIndex(({ to }) => !queues.has(to)) + 1]?.command === 'BRPOP';
-}
-
-/** A worker's job is over once it has acknowledged it, and blocks for the next. Later calls only depend on how long it was watched. */
-function withoutIdlePolls(
-  calls: readonly UsualCall[],
-  queues: ReadonlySet<string>,
-  repeats: readonly Experiment[],
-): UsualCall[] {
-  const workers = Map.groupBy(
-    calls.filter(({ isJob }) => isJob),
-    ({ from }) => from,
-  );
-  const idle = [...workers].flatMap(([worker, own]) => {
-    const work = own.findLastIndex((call) => isWrite(call) && !queues.has(call.to));
-    if (work >= 0 && repeats.every((one) => popsNextJob(one, worker, queues))) return own.slice(work + 1);
-    const acknowledgement = own.findIndex((call, index) => index > work && isWrite(call) && !call.isBlocking);
-    const wait = own.findIndex((call, index) => index > Math.max(work, acknowledgement) && call.isBlocking);
-    // One that runs several jobs at once is blocked already, and polls again only after its timeout.
-    const before = own.slice(0, work);
-    const polls = new Set(
-      acknowledgement >= 0 && before.some(({ isBlocking }) => isBlocking) ? before.map(callKey) : [],
-    );
-    const isIdle = (call: UsualCall, index: number): boolean =>
-      index > wait || (index > acknowledgement && polls.has(callKey(call)));
-    return work < 0 || wait < 0 ? [] : own.filter(isIdle);
-  });
-  return calls.filter((call) => !idle.includes(call));
 }
 
 /** The tables to which the background adds rows at its own pace, and for which the write has no call of its own. */
@@ -107,6 +86,10 @@ export class NormalOutcome {
   /** How long after the response its jobs take. */
   readonly lateMs: number;
   readonly repeats: readonly Experiment[];
+  /** Those of them that show what varies by itself. */
+  readonly completeRepeats: readonly Experiment[];
+  /** Whether it changes a key that expires, but outlives the longest wait. */
+  readonly hasExpiring: boolean;
   /** The tables in which one service adds a row that another then deletes. What is left depends on how far that has come. */
   jobTables: ReadonlySet<string> = new Set();
   /** The counter from which it draws the number of a new row. */
@@ -116,6 +99,11 @@ export class NormalOutcome {
   /** Beside the unsteady tables, the lists in which a job waits in one repeat and has left in the other. */
   readonly #leftOut: Set<string>;
   readonly #volatile: Set<string>;
+  /** Within those, the cells on which the repeats agree. */
+  readonly #steady: Set<string>;
+  /** The columns of new rows that hold no id, although they may equal one. */
+  readonly #constant: Set<string>;
+  readonly #varyingInExpiring: Set<string>;
   /** The columns that are compared by their outline, where they have one. */
   readonly #outlined: Set<string>;
   /** The columns whose outline varies too, and that are compared path by path. */
@@ -140,7 +128,10 @@ export class NormalOutcome {
     const jobs = repeats.flatMap(({ calls }) => calls.filter((call) => call.isJob && isWrite(call)));
     const polled = [...background, ...jobs].filter(mayMoveJob).map(({ to }) => to);
     this.#queues = new Set(polled.filter((to) => setting.keyStores.includes(to)));
-    this.#background = new Set(idle.flatMap(({ changes }) => changes.flatMap(backgroundKeys)));
+    this.#background = new Set(
+      idle.flatMap(({ changes, expiring = [] }) => [...changes, ...expiring].flatMap(backgroundKeys)),
+    );
+    this.#constant = constantColumnsOf(second?.changes ?? [], inTurn?.changes ?? []);
     this.#interchangeable = new Interchangeable(repeats.map(({ changes }) => changes));
     this.#outlined = new Set(volatileColumns(repeats.map(({ changes }) => this.#interchangeable.unnamed(changes))));
     for (const column of partedColumnsIn(repeats.slice(0, 2).map(({ changes }) => this.#generalized(changes))))
@@ -165,12 +156,13 @@ export class NormalOutcome {
     const counts = differencesOf(one, two).filter(({ column }) => column === undefined);
     const moved = [...counts, ...movedElsewhere(one, two)];
     this.unsteady = new Set([...moved.filter(({ store }) => !this.isQueue(store)).map(placeOf), ...foreign]);
-    this.#leftOut = new Set([...counts.map(placeOf), ...foreign, ...(setting.shortLived ?? [])]);
+    this.#leftOut = new Set([...counts.map(placeOf), ...foreign]);
+    this.completeRepeats = repeats.filter((repeat, index) => index < 2 || this.#isComplete(repeat));
+    const all = [one, two, ...this.completeRepeats.slice(2).map(({ changes }) => this.#generalized(changes))];
     // A number that differs in a later repeat is evidence against that repeat, and stays compared.
-    const later = repeats
-      .slice(2)
-      .filter((repeat) => this.#isComplete(repeat))
-      .flatMap(({ changes }) => differencesOf(one, this.#generalized(changes)).filter(isOtherText));
+    const later = all.slice(2).flatMap((changes) => differencesOf(one, changes).filter(isOtherText));
+    this.#steady = steadyCellsOf(all);
+    this.#varyingInExpiring = new Set(volatileColumns(this.completeRepeats.map(({ expiring = [] }) => expiring)));
     this.#volatile = new Set([
       ...volatileColumns([one, two]),
       ...later.map((cell) => columnOf(cell, cell.column ?? '')),
@@ -179,9 +171,13 @@ export class NormalOutcome {
     for (const column of this.#volatile) if (this.#stamps.has(column)) this.#volatile.delete(column);
     const isOwn = (row: Change): boolean => isOwnKey(row, this.calls.filter(isWrite));
     this.#ownDeletions = new Set(two.filter((row) => row.op === 'delete' && isOwn(row)).map(placeOf));
-    this.effect = this.compared(two);
+    const classified = this.classify({ changes: second?.changes ?? [], varying: [], expiring: second?.expiring ?? [] });
+    [this.effect, this.hasExpiring] = [
+      classified.changes,
+      classified.expiring.some(({ store }) => setting.keyStores.includes(store)),
+    ];
     this.#besideQueue = this.effect.filter((row) => this.isQueue(row.store) && (second?.shown || isOwn(row)));
-    const doubled = differencesOf(this.effect, this.compared(inTurn?.changes ?? two));
+    const doubled = differencesOf(this.effect, inTurn ? this.compared(inTurn.changes) : this.effect);
     const grown = new Set(doubled.filter(({ column }) => column === undefined).map(placeOf));
     this.counters = new Set(
       doubled.flatMap((cell) =>
@@ -192,8 +188,7 @@ export class NormalOutcome {
     );
     const places = new Set(this.effect.map(placeOf));
     const holdsOutcome = (change: Change): boolean =>
-      places.has(placeOf(change)) ||
-      (replacesRows(this.calls, change) && !setting.shortLived?.includes(placeOf(change)));
+      places.has(placeOf(change)) || (replacesRows(this.calls, change) && !this.#isShortLived(change));
     this.touched = new Set(two.flatMap((change) => (holdsOutcome(change) ? [] : change.table)));
     this.lateMs = Math.max(first?.lateMs ?? 0, second?.lateMs ?? 0);
   }
@@ -259,7 +254,9 @@ export class NormalOutcome {
 
   /** The tables that are compared although it may take its steps in them back. */
   get transient(): string[] {
-    return transientPlacesOf(this.calls).flatMap((place) => (this.#isLeftOut(place) ? [] : placeOf(place)));
+    return transientPlacesOf(this.calls).flatMap((place) =>
+      this.#isLeftOut(place) || this.#isShortLived(place) ? [] : placeOf(place),
+    );
   }
 
   /** A repeat that fails, or lacks its job, may still suffer from an earlier fault. Its values do not show what varies by itself. */
@@ -276,34 +273,90 @@ export class NormalOutcome {
   }
 
   #generalized(changes: readonly Change[]): Change[] {
-    return this.#interchangeable.unnamed(changes).map((change) => {
-      if (Object.values(change.cells).every(({ outline, parts }) => !outline && !parts)) return change;
-      const cells = Object.entries(change.cells).flatMap(([name, cell]): [string, ChangedCell][] => {
-        if (cell.parts && this.#parted.has(columnOf(change, name)))
-          return Object.entries(cell.parts).map(([path, part]) => [`${name}.${path}`, part]);
-        const outline = this.#outlined.has(columnOf(change, name)) ? cell.outline : undefined;
-        return outline === 'same' ? [] : [[name, { ...cell, ...outline }]];
-      });
-      return { ...change, cells: Object.fromEntries(cells) };
-    });
+    return this.#interchangeable.unnamed(changes).map((change) => this.#outlineOf(change));
   }
 
-  /** Leaves out the background, and what varies by itself. */
-  compared(changes: readonly Change[], volatile: ReadonlySet<string> = new Set()): Change[] {
-    return this.#generalized(changes).flatMap((change) => {
-      const { store, op } = change;
-      // A worker may take what an earlier write has left in its queue.
-      const isTaken = op === 'delete' && this.isQueue(store) && !this.#ownDeletions.has(placeOf(change));
-      if (this.#isLeftOut(change) || isTaken) return [];
-      if (op !== 'update' && this.#background.has(backgroundKey(change))) return [];
-      const left = Object.entries(change.cells).flatMap(([name, cell]): [string, ChangedCell][] => {
-        const column = columnOf(change, name);
-        if (this.#volatile.has(column) || volatile.has(column)) return [];
-        const stamped = !this.#background.has(backgroundKey(change, name)) && this.#stamps.compared(column, cell);
-        return stamped ? [[name, stamped]] : [];
-      });
-      return op === 'update' && left.length === 0 ? [] : { ...change, cells: Object.fromEntries(left) };
+  /** Replaces each JSON value that varies with its outline, or with its parts. */
+  #outlineOf(change: Change): Change {
+    if (Object.values(change.cells).every(({ outline, parts }) => !outline && !parts)) return change;
+    const cells = Object.entries(change.cells).flatMap(([name, cell]): [string, ChangedCell][] => {
+      if (cell.parts && this.#parted.has(columnOf(change, name)))
+        return Object.entries(cell.parts).map(([path, part]) => [`${name}.${path}`, part]);
+      const outline = this.#outlined.has(columnOf(change, name)) ? cell.outline : undefined;
+      return outline === 'same' ? [] : [[name, { ...cell, ...outline }]];
     });
+    return { ...change, cells: Object.fromEntries(cells) };
+  }
+
+  #isShortLived(table: Pick<Change, 'store' | 'table'>): boolean {
+    return this.setting.shortLived?.includes(placeOf(table)) === true;
+  }
+
+  /** The changes that are compared by their values. */
+  compared(changes: readonly Change[], volatile?: ReadonlySet<string>): Change[] {
+    return this.classify({ changes: [...changes], varying: [], expiring: [] }, volatile).changes;
+  }
+
+  /** Takes out the noise, and moves on what cannot be compared by its value. `volatile` are further columns that vary. */
+  classify({ changes, varying, expiring }: Classified, volatile: ReadonlySet<string> = new Set()): Classified {
+    const result: Classified = {
+      changes: [],
+      varying: [...varying],
+      expiring: expiring.flatMap((key) => this.#asExpiring(key)),
+    };
+    for (const named of this.#interchangeable.unnamed(changes)) {
+      const row = this.#withoutNoise(named);
+      if (row === null) continue;
+      const cells = this.#isShortLived(row) ? null : this.#comparedCellsOf(row, volatile);
+      if (cells && (row.op !== 'update' || Object.keys(cells).length > 0)) result.changes.push({ ...row, cells });
+      const isCompared = (name: string): boolean =>
+        cells !== null &&
+        (name in cells || Object.keys(row.cells[name]?.parts ?? {}).some((path) => `${name}.${path}` in cells));
+      const rest = mapCells(row, (name, cell) =>
+        isCompared(name) ? null : cells && this.#steady.has(cellKey(row, name, cell)) ? cell : withoutValue(cell),
+      );
+      if (cells === null) result.expiring.push(rest);
+      else if (Object.keys(rest.cells).length > 0 && !this.#isQueued(row)) result.varying.push(rest);
+    }
+    return result;
+  }
+
+  /** Null for a change that the idle project makes too, that a worker makes at its own pace, or whose table is left out. */
+  #withoutNoise(row: Change): Change | null {
+    // A worker may take what an earlier write has left in its queue.
+    const isTaken = row.op === 'delete' && this.isQueue(row.store) && !this.#ownDeletions.has(placeOf(row));
+    if (this.#isLeftOut(row) || isTaken || (row.op !== 'update' && this.#background.has(backgroundKey(row))))
+      return null;
+    if (this.#background.size === 0) return row;
+    const own = mapCells(row, (name, cell) => (this.#background.has(backgroundKey(row, name)) ? null : cell));
+    return row.op === 'update' && Object.keys(own.cells).length === 0 ? null : own;
+  }
+
+  #comparedCellsOf(row: Change, volatile: ReadonlySet<string>): Change['cells'] {
+    return mapCells(this.#outlineOf(row), (name, cell) => {
+      const column = columnOf(row, name);
+      if (volatile.has(column)) return null;
+      if (row.op === 'update' && this.#steady.has(cellKey(row, name, cell))) return cell;
+      if (this.#volatile.has(column)) return null;
+      const { masked: _, ...unmasked } = cell;
+      return this.#stamps.compared(
+        column,
+        row.op === 'insert' && this.#constant.has(column) && cell.masked !== STAMP ? unmasked : cell,
+      );
+    }).cells;
+  }
+
+  #isQueued(row: Change): boolean {
+    return (
+      this.jobTables.has(placeOf(row)) || (this.isQueue(row.store) && !isBesideQueue(row, this.calls.filter(isWrite)))
+    );
+  }
+
+  #asExpiring(key: Change): Change[] {
+    const row = this.#isQueued(key) ? null : this.#withoutNoise(key);
+    const varies = (name: string, { isTime }: ChangedCell): boolean =>
+      isTime ?? this.#varyingInExpiring.has(columnOf(key, name));
+    return row ? [mapCells(row, (name, cell) => (varies(name, cell) ? withoutValue(cell) : cell))] : [];
   }
 }
 
@@ -314,6 +367,16 @@ export function unservedIn({ calls }: NormalOutcome, experiment: Experiment): Us
     callKey,
   );
   return calls.filter((call) => isWrite(call) && (served.get(callKey(call))?.length ?? 0) <= call.nth);
+}
+
+/** `map` returns null to drop a cell. */
+function mapCells(row: Change, map: (name: string, cell: ChangedCell) => ChangedCell | null): Change {
+  const cells: Change['cells'] = {};
+  for (const [name, cell] of Object.entries(row.cells)) {
+    const mapped = map(name, cell);
+    if (mapped !== null) cells[name] = mapped;
+  }
+  return { ...row, cells };
 }
 
 const backgroundKey = (change: Change, column?: string): string =>

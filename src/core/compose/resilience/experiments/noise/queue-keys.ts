@@ -1,4 +1,4 @@
-/** Tells a queue in Redis from the application's data beside it. A call does not name its key, so this goes by commands. Pure. */
+/** Tells a queue in Redis from the application's data beside it, by the commands and by the first word of each key. Pure. */
 import type { Change, ExperimentCall } from '../../recording/experiment-events.ts';
 
 type Command = Pick<ExperimentCall, 'isBlocking'> & { command?: string | null };
@@ -7,14 +7,38 @@ type Command = Pick<ExperimentCall, 'isBlocking'> & { command?: string | null };
 export const mayMoveJob = ({ isBlocking, command = null }: Command): boolean =>
   isBlocking === true || command === null || /^(?:EVAL|FCALL|X)|PUSH|POP|MOVE|^(?:[LZ]REM|ZADD)$/.test(command);
 
+const isScript = ({ command }: ExperimentCall): boolean => /^(?:EVAL|FCALL)/.test(command ?? '');
+
+/** Whether these calls may write the key, and its first word is none under which they move jobs. A request's script may do either. */
+export function isBesideQueue({ store, table }: Change, writes: readonly ExperimentCall[]): boolean {
+  const own = writes.filter(({ to }) => to === store);
+  const hasWord = ({ keyword }: ExperimentCall): boolean =>
+    keyword !== undefined &&
+    table
+      .toLowerCase()
+      .split(/[^a-z_-]+/)
+      .includes(keyword.toLowerCase());
+  const { moving = [], others = [] } = Object.groupBy(own, (call) =>
+    mayMoveJob(call) && (call.isJob || !isScript(call)) ? 'moving' : 'others',
+  );
+  return (
+    moving.some(({ keyword }) => keyword !== undefined) &&
+    !moving.some(hasWord) &&
+    others.some((call) => hasWord(call) || isScript(call))
+  );
+}
+
 /**
  * Whether a change in the Redis of a queue is the write's own. All are if it hands no job over. Otherwise that holds for a stock or
  * a count, because the queue's numbers only rise, in its scripts or in its workers. `writes` are its usual write calls.
  */
-export function isOwnKey({ store, cells }: Change, writes: readonly ExperimentCall[]): boolean {
-  const own = writes.filter(({ to }) => to === store);
+export function isOwnKey(row: Change, writes: readonly ExperimentCall[]): boolean {
+  const own = writes.filter(({ to }) => to === row.store);
+  const moves = Object.values(row.cells).flatMap(({ by, isTime }) => (by && !isTime ? by : []));
+  const isElement = 'member' in row.cells || 'index' in row.cells;
+  if (!isElement && isBesideQueue(row, writes)) return true;
   if (own.every(({ isJob }) => isJob)) return false;
   if (writes.every(({ isJob }) => !isJob) && !own.some(mayMoveJob)) return true;
   const isPlain = own.every(({ isJob, command }) => !isJob && !/^EVAL|PUSH$/.test(command ?? ''));
-  return Object.values(cells).some(({ by = 0, isTime }) => !isTime && (by < 0 || (by > 0 && isPlain)));
+  return moves.some((by) => by < 0 || isPlain);
 }

@@ -94,7 +94,10 @@ test('a secret and a future date are renewed, unless reads or most writes do tha
     at: '2026-01-01T10:00:00.000Z',
     data: '{"token":"abcdefghijklmnopqrs"}',
   };
-  const renewed = renewedIn([updated('users', { id: 1, hash: '', until: '', at: '', data: '' }, after)], Date.parse('2026-01-01'));
+  const renewed = renewedIn(
+    [updated('users', { id: 1, hash: '', until: '', at: '', data: '' }, after)],
+    Date.parse('2026-01-01'),
+  );
   expect(renewedByFew([{ renewed }, {}])).toEqual(['db: users.hash', 'db: users.until']);
   expect(renewedByFew([{ renewed }, { renewedBefore: renewed }])).toEqual([]);
   expect(renewedByFew([{ renewed }, { renewed }, {}])).toEqual([]);
@@ -112,5 +115,7 @@ test.each([
 
 test('a hash is renewed also if it begins with its scheme in braces, as in Spring Security', () => {
   const after = { hash: `{bcrypt}${secret()}` };
-  expect(renewedIn([updated('users', { id: 1, hash: '' }, after)], Date.parse('2026-01-01'))).toEqual(['db: users.hash']);
+  expect(renewedIn([updated('users', { id: 1, hash: '' }, after)], Date.parse('2026-01-01'))).toEqual([
+    'db: users.hash',
+  ]);
 });

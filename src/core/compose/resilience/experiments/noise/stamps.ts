@@ -16,7 +16,7 @@ export const renewedIn = (changes: readonly RowChange[], nowMs: number): string[
     Object.entries(change.before ?? {}).flatMap(([name, from]) => {
       const to = change.after?.[name];
       if (from === null || to === from) return [];
-      const isRenewed = /^\d{4}-\d\d-/.test(String(to)) ? isFuture(to, nowMs) : typeof to === 'string' && SECRET.test(to) && !TIME.test(to);
+      const isRenewed = isFuture(to, nowMs) || (typeof to === 'string' && SECRET.test(to) && !TIME.test(to));
       return isRenewed ? columnOf(change, name) : [];
     }),
   );

@@ -1,6 +1,7 @@
 /** The steps of a write without a fault: its transactions, its single calls, and those of its jobs. Pure. */
 import type { Action, Experiment, ExperimentPlan, Point } from '../../recording/experiment-events.ts';
-import { tableOf } from '../model/places.ts';
+import { distinct } from '../model/names.ts';
+import { placeOf, tableOf } from '../model/places.ts';
 import type { NormalOutcome, UsualCall } from './normal-outcome.ts';
 import { callKey, endsTransaction, isWrite, opensTransaction } from '../model/calls.ts';
 import { endsCaller, isFaulted } from '../model/plans.ts';
@@ -108,3 +109,11 @@ export const isUpdatedByJob = ({ calls }: NormalOutcome, table: string): boolean
 /** Whether the experiment's fault meets a call of a job, or of a later callback. */
 export const meetsJob = (normal: NormalOutcome, plan: Pick<ExperimentPlan, 'action'>): boolean =>
   normal.calls.some((call) => isFaulted(plan, call) && !isAwaited(normal, call));
+
+/** The tables and the calls to unreadable services that are compared. */
+export const changesOf = (normal: NormalOutcome): string[] =>
+  distinct([
+    ...normal.effect.filter((row) => !normal.isInQueue(row)).map(placeOf),
+    ...normal.counted.map(({ to, command }) => `${to}: ${command}`),
+    ...normal.effect.flatMap((row) => (normal.isInQueue(row) ? row.store : [])),
+  ]);

@@ -4,7 +4,7 @@ import { message, type ResilienceMessage } from '../../message.ts';
 import type { WriteFault } from '../../recording/experiment-events.ts';
 import { isConfirmed } from '../judge/confirmation.ts';
 import { differencesOf, isOtherState } from '../model/differences.ts';
-import { placeUsedBy } from '../model/places.ts';
+import { placeOf, placeUsedBy } from '../model/places.ts';
 import type { Experiments } from '../judge/experiments.ts';
 import { listOf } from '../model/names.ts';
 import { isWrite } from '../model/calls.ts';
@@ -12,10 +12,13 @@ import { amountsMovedAgain } from '../cases/second-transitions.ts';
 
 /** What Orrery could not see of the write, such as tables whose rows differ between its plain repeats, or calls under TLS. */
 export function gapsOf(experiments: Experiments, write: number): ResilienceMessage[] {
-  const { calls, unsteady, jobTables, setting } = experiments.normalOf(write);
+  const { calls, repeats, unsteady, jobTables, setting } = experiments.normalOf(write);
   const written = calls.filter(isWrite);
   const names = {
     uncompared: written.map(placeUsedBy).filter((place) => unsteady.has(place) && !jobTables.has(place)),
+    'stopped-queue': repeats
+      .flatMap(({ changes }) => changes.map(placeOf))
+      .filter((place) => experiments.stoppedQueues.has(place)),
     encrypted: written.filter(({ to, command }) => setting.stores.includes(to) && command === null).map(edgeText),
   };
   const gaps = Object.entries(names).map(

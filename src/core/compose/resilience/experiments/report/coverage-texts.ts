@@ -186,14 +186,39 @@ export const coverageTexts: Record<ResilienceMessage['text'], Text> = {
     'una sesión atiende una solicitud a la vez, y una segunda sesión no funcionó, así que pueden pasar condiciones de carrera: {names}',
   ],
   'resilience.write.encrypted': [
-    'transactions and jobs are not recognized under TLS, so their races can pass. Turn it off for the test: {names}',
-    'sous TLS, les transactions et les tâches ne sont pas reconnues, et leurs accès concurrents peuvent passer. Désactivez-le pour le test : {names}',
-    'con TLS no se reconocen las transacciones ni los trabajos, y sus carreras pueden pasar. Desactívelo para la prueba: {names}',
+    'transactions and jobs are not recognized under TLS: {names}. Turn it off for the test, as with sslmode=disable (PostgreSQL), ssl_disabled=True (PyMySQL) or sslMode=DISABLED (JDBC)',
+    'transactions et tâches ne sont pas reconnues sous TLS : {names}. Désactivez-le pour le test, par exemple avec sslmode=disable (PostgreSQL), ssl_disabled=True (PyMySQL) ou sslMode=DISABLED (JDBC)',
+    'las transacciones y tareas no se reconocen bajo TLS: {names}. Desactívelo para la prueba, por ejemplo con sslmode=disable (PostgreSQL), ssl_disabled=True (PyMySQL) o sslMode=DISABLED (JDBC)',
   ],
-  'resilience.write.failing': [
-    'a server error beside a simultaneous request, which is no weak spot if the data stays right: {request}',
-    'une erreur du serveur avec une requête simultanée, sans être un point faible si les données restent justes : {request}',
-    'un error del servidor junto a una petición simultánea, que no es un punto débil si los datos quedan bien: {request}',
+  'resilience.write.slow': [
+    'put last, because it took far longer than the other writes; --skip leaves a write out: {names}',
+    'reportée à la fin, car bien plus longue que les autres écritures ; --skip omet une écriture : {names}',
+    'aplazada al final, porque tardó mucho más que las demás escrituras; --skip omite una escritura: {names}',
+  ],
+  'resilience.write.provisional': [
+    'not confirmed, because the wait for a late job has not been reached',
+    'non confirmé, car l’attente d’une tâche tardive n’a pas été atteinte',
+    'sin confirmar, porque no se ha llegado a la espera de una tarea tardía',
+  ],
+  'resilience.write.scheduled': [
+    'its job was still in {places}, to be retried after {time}; if that is longer than the wait, raise --arrival-timeout',
+    'sa tâche était encore dans {places}, pour un nouvel essai après {time} ; si c’est plus long que l’attente, augmentez --arrival-timeout',
+    'su tarea seguía en {places}, para reintentarse tras {time}; si supera la espera, aumente --arrival-timeout',
+  ],
+  'resilience.write.still-waiting': [
+    '{edge} was still waiting after 11 s, so what follows its timeout was not seen',
+    '{edge} attendait encore après 11 s : ce qui suit son timeout n’a pas été vu',
+    '{edge} seguía esperando tras 11 s, así que no se vio lo que sigue a su timeout',
+  ],
+  'resilience.write.stopped-queue': [
+    'its job in {names} was not tested, because the worker pauses for more than 11 s between polls',
+    'sa tâche dans {names} n’a pas été testée, car le worker attend plus de 11 s entre deux relèves',
+    'su tarea en {names} no se probó, porque el worker espera más de 11 s entre sondeos',
+  ],
+  'resilience.write.blind.job': [
+    'its job ran in the smoke test, but not after a repeat; a broker may remember its id: {names}',
+    'sa tâche a tourné dans le smoke test, mais pas après une répétition ; un broker retient peut-être son identifiant : {names}',
+    'su tarea se ejecutó en el smoke test, pero no tras una repetición; un broker puede recordar su id: {names}',
   ],
   'resilience.write.ordered': [
     'overwrites the state of a later delivery if it arrives after that, which is a defect unless the sender keeps their order: {request}',
@@ -226,9 +251,14 @@ export const coverageTexts: Record<ResilienceMessage['text'], Text> = {
     'un punto débil ha desaparecido, y otro sigue ahí',
   ],
   'resilience.write.unfinished': [
-    'the run ended before this check did',
-    'l’essai s’est terminé avant cette vérification',
-    'la prueba terminó antes que esta comprobación',
+    'the run ended before this check did{names, select, none {} other {; not yet cut: {names}}}',
+    'l’exécution a pris fin avant cette vérification{names, select, none {} other { ; pas encore coupé : {names}}}',
+    'la ejecución terminó antes que esta comprobación{names, select, none {} other {; aún sin cortar: {names}}}',
+  ],
+  'resilience.write.unreached.writes': [
+    '{count, plural, one {# write was} other {# writes were}} not reached: {names}',
+    '{count, plural, one {# écriture non atteinte} other {# écritures non atteintes}} : {names}',
+    '{count, plural, one {# escritura no alcanzada} other {# escrituras no alcanzadas}}: {names}',
   ],
   'resilience.write.unreached': [
     'Not reached: {fault} of {names}',

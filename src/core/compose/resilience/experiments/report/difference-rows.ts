@@ -59,7 +59,7 @@ export function differenceRows(
       ? {
           subject: placeOf(one),
           expected: counted(one, one.expected),
-          seen: counted(one, one.seen),
+          seen: one.type === 'value' ? message('resilience.write.rows.body') : counted(one, one.seen),
         }
       : {
           subject: columnOf(one, one.column),

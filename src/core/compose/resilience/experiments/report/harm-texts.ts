@@ -20,7 +20,7 @@ export const harmTexts: Record<ResilienceMessage['text'], Text> = {
     '{name} tiene un valor erróneo',
   ]),
   'resilience.write.harm.insert': told([
-    '{name} has {count, plural, one {# entry} other {# entries}} too {side, select, more {many} other {few}}',
+    '{name} {side, select, more {has {count, plural, one {an extra entry} other {# extra entries}}} other {is missing {count, plural, one {an entry} other {# entries}}}}',
     '{name} a {count, plural, one {# entrée} other {# entrées}} {side, select, more {de trop} other {de moins}}',
     '{name} tiene {count, plural, one {# entrada} other {# entradas}} de {side, select, more {más} other {menos}}',
   ]),
@@ -30,10 +30,20 @@ export const harmTexts: Record<ResilienceMessage['text'], Text> = {
     '{name} {side, select, more {ha perdido} other {conserva}} {count, plural, one {# entrada} other {# entradas}} que debía {side, select, more {conservar} other {borrar}}',
   ]),
   'resilience.write.harm.call': told([
-    '{name} has been called {count, plural, one {once} other {# times}} too {side, select, more {often} other {seldom}}',
+    '{side, select, more {{name} gets {count, plural, one {an extra call} other {# extra calls}}} other {{count, plural, one {a call} other {# calls}} to {name} never {count, plural, one {arrives} other {arrive}}}}',
     '{name} a été appelé {count, plural, one {une fois} other {# fois}} {side, select, more {de trop} other {de moins}}',
     '{name} se ha llamado {count, plural, one {una vez} other {# veces}} de {side, select, more {más} other {menos}}',
   ]),
+  'resilience.write.harm.body': told([
+    '{name} is called with different data',
+    '{name} est appelé avec d’autres données',
+    '{name} se llama con otros datos',
+  ]),
+  'resilience.write.harm.lost': [
+    'The request fails, but it has already deleted data in {name}',
+    'La requête échoue, mais elle a déjà supprimé des données dans {name}',
+    'La petición falla, pero ya ha borrado datos en {name}',
+  ],
   'resilience.write.order.1': ['first request: {names}', 'première requête : {names}', 'primera petición: {names}'],
   'resilience.write.order.2': ['second request: {names}', 'seconde requête : {names}', 'segunda petición: {names}'],
   'resilience.write.order.both': ['both: {names}', 'les deux : {names}', 'ambas: {names}'],

@@ -24,7 +24,7 @@ function findingsAfter(...cuts: [command: string, Seen][]) {
 }
 
 test.each<[string, Seen]>([
-  ['The user is told that it worked, but db: holds has 1 entry too few', { rows: [order, stock(7)] }],
+  ['The user is told that it worked, but db: holds is missing an entry', { rows: [order, stock(7)] }],
   ['The user is told that it worked, but db: stock.left is 3 too high', { rows: [order] }],
   ['Afterwards, db: stock.left is 3 too low', { rows: [order, hold, stock(4)] }],
 ])('%s', (harm, seen) => {

@@ -14,18 +14,19 @@ function excessOf(one: Difference): number {
 
 /** The worst is 0: a wrong amount or a repeated call, such as a charge. Wrong rows follow, and then other values. */
 const rankOf = (one: Difference): number =>
-  excessOf(one) !== 0 || (one.op === 'call' && one.type === 'extra') ? 0 : one.column === undefined ? 1 : 2;
+  excessOf(one) !== 0 || (one.op === 'call' && one.type !== 'missing') ? 0 : one.column === undefined ? 1 : 2;
 
 export const harmRankOf = (differences: readonly Difference[]): number => Math.min(3, ...differences.map(rankOf));
 
 /** Undefined if only the responses were wrong. */
-export function harmOf({ kind, places, differences }: WriteWeakness): ResilienceMessage | undefined {
+export function harmOf({ kind, places, differences, lost }: WriteWeakness): ResilienceMessage | undefined {
+  if (lost !== undefined && harmRankOf(differences) > 0) return message('resilience.write.harm.lost', { name: lost });
   const [worst] = differences.filter((one) => places.includes(placeOf(one))).toSorted((a, b) => rankOf(a) - rankOf(b));
   if (worst === undefined) return undefined;
   const told =
     kind === 'partial-write' ? 'error' : kind === 'lost-work' || kind === 'false-success' ? 'success' : 'other';
   const excess = worst.column === undefined ? worst.seen - worst.expected : excessOf(worst);
-  const damage = worst.column === undefined ? worst.op : excess === 0 ? 'value' : 'amount';
+  const damage = worst.column === undefined ? (excess === 0 ? 'body' : worst.op) : excess === 0 ? 'value' : 'amount';
   return message(`resilience.write.harm.${damage}`, {
     told,
     name: worst.column === undefined ? placeOf(worst) : columnOf(worst, worst.column),

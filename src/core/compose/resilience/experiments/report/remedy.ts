@@ -75,6 +75,16 @@ function leavesClaim(normal: NormalOutcome, experiment: Experiment, differences:
 const repeatsOnlyKeyedCalls = (normal: NormalOutcome, cut: Experiment, differences: Sighting['differences']): boolean =>
   differences.every((one) => keyedCallsIn(normal, cut).some(({ to, command }) => placeOf(one) === `${to}: ${command}`));
 
+/** The keys that expire, and that a failed request has deleted. A retry that fails too has shown that they were no cache. */
+export const takenKeysIn = (normal: NormalOutcome, { action, responses, expiring = [] }: Experiment): string[] =>
+  normal
+    .classify({
+      changes: [],
+      varying: [],
+      expiring: action?.isRetried && !responses[1]?.isAcknowledged ? expiring : [],
+    })
+    .expiring.flatMap((key) => (key.op === 'delete' ? placeOf(key) : []));
+
 function raceRemedyOf(experiments: Experiments, experiment: Experiment, { requests, differences }: Sighting): string {
   const { write, sent, action } = experiment;
   const normal = experiments.normalOf(write);
@@ -148,6 +158,7 @@ function likelyRemedyOf(experiments: Experiments, experiment: Experiment, sighti
     (kind === 'partial-write' &&
       normal.compared(experiment.changes).some(({ store, op }) => store === FILES && op !== 'insert'));
   if (losesFile) return 'files';
+  if (takenKeysIn(normal, experiment).length > 0) return 'keys';
   if ((action?.type === 'restart' || action?.type === 'stop') && kind !== 'repeated-write') return action.type;
   if (action?.type === 'error' && experiment.responses[0]?.isAcknowledged)
     return kind === 'repeated-write' ? 'rerun' : 'rollback';

@@ -4,20 +4,8 @@ import { placeOf } from '../model/places.ts';
 import type { Experiments } from '../judge/experiments.ts';
 import { isShared } from '../noise/log-tables.ts';
 import { RESPONSE_TIMEOUT_MS } from '../model/times.ts';
-import { isRace } from '../model/plans.ts';
-import { distinct } from '../model/names.ts';
-import { isServerError, serverErrorsIn } from './write-results.ts';
-
-/** The requests that failed cleanly in a race, with a server error that they did not get in turn. */
-export const failingInRaces = (experiments: Experiments): string[] =>
-  distinct(
-    experiments.all
-      .filter((one) => isRace(one) && serverErrorsIn(one).length > 0 && experiments.judge(one).kind === null)
-      .filter((one) => experiments.referencesOf(one).every((reference) => serverErrorsIn(reference).length === 0))
-      .flatMap((one) =>
-        requestsOf(experiments, { ...one, sent: one.sent.filter((_, index) => isServerError(one.responses[index])) }),
-      ),
-  );
+import { distinct, listOf } from '../model/names.ts';
+import { message, timed, type ResilienceMessage } from '../../message.ts';
 
 /** The requests that got no response at all after a cut, although their service kept running. */
 export const strandedByCuts = (experiments: Experiments): string[] =>
@@ -41,4 +29,16 @@ export function infallibleStoresOf(experiments: Experiments): string[] {
   const errors = experiments.all.filter(({ action }) => action?.type === 'error');
   const byStore = Map.groupBy(errors, ({ action }) => action?.point.to ?? '');
   return [...byStore].flatMap(([store, own]) => (own.some(({ isInForce }) => isInForce) ? [] : store));
+}
+
+export function runNotesOf(experiments: Experiments): ResilienceMessage[] {
+  const request = strandedByCuts(experiments).join(', ');
+  const lists = {
+    'idle-edit': idleEditsOf(experiments).join(', '),
+    infallible: listOf(infallibleStoresOf(experiments)),
+  };
+  return [
+    ...(request ? [timed('resilience.write.stranded', RESPONSE_TIMEOUT_MS, { request })] : []),
+    ...Object.entries(lists).flatMap(([name, names]) => (names ? message(`resilience.write.${name}`, { names }) : [])),
+  ];
 }

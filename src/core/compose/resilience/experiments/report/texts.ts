@@ -305,10 +305,10 @@ const cells: Texts = {
     'lectures non coupées : {names}',
     'lecturas que no se cortaron: {names}',
   ],
-  'resilience.write.errors': [
-    'one of two requests at once fails with {names}',
-    'l’une de deux requêtes simultanées échoue avec {names}',
-    'una de dos peticiones a la vez falla con {names}',
+  'resilience.write.rows.body': [
+    'a call with another body',
+    'un appel avec un autre corps',
+    'una llamada con otro cuerpo',
   ],
   'resilience.write.unsteady': [
     'not compared, because plain repeats differ there: {names}',

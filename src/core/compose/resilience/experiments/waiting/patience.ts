@@ -7,22 +7,14 @@ import { holdsTime } from '../judge/leftovers.ts';
 import { unservedIn, type NormalOutcome } from '../noise/normal-outcome.ts';
 import { callKey, isInsert, isWrite } from '../model/calls.ts';
 import { hasJobs, meetsJob } from '../noise/steps.ts';
-import { comparesReads, endsCaller, isFaulted, isRace, occurrencesOf } from '../model/plans.ts';
+import { comparesReads, endsProcess, isFaulted, isRace, occurrencesOf } from '../model/plans.ts';
 import type { Cause } from '../model/write-row.ts';
-import { SETTLE_MS } from '../model/times.ts';
+import { ARRIVAL_MS, RETRY_MS, SETTLE_MS, SUSPICION_MS, SWEEP_MS } from '../model/times.ts';
 
-/** For a retry of which nothing in the stores gives notice. */
-const SUSPICION_MS = 3_000;
-/** For the retry of a job that has failed without a trace, or has done its work and has not been acknowledged. */
-const RETRY_MS = 10_000;
-/** Most schedulers cannot run a sweep more often than every minute. */
-const SWEEP_MS = 65_000;
-/** A job that a worker has taken returns only when its lock has expired. BullMQ takes up to 90 s. */
-export const ARRIVAL_MS = 100_000;
 /** The longest that jobs without a fault are followed. Some projects never fall quiet. */
 export const JOBS_MS_MAX = 20_000;
 /** How much longer a backoff may be than the one before it. */
-const JITTER = 1.5;
+export const JITTER = 1.5;
 /** Some jobs are retried without end. */
 const SLOWDOWN_MAX = 4;
 
@@ -78,7 +70,7 @@ export function referenceMs(normalOf: (write: number) => NormalOutcome, experime
 }
 
 /** Whether a job calls a service that cannot be read, and to which something else has handed work. */
-const usesBroker = ({ calls, setting }: NormalOutcome): boolean =>
+export const usesBroker = ({ calls, setting }: NormalOutcome): boolean =>
   calls.some(
     (job) =>
       job.isJob &&
@@ -149,12 +141,9 @@ function mayBePending({ beforeWorkers, responses }: Experiment, one: Difference)
  * take seconds for that, as the plain repeats have shown.
  */
 export function acknowledgementMs({ calls, counted, repeats }: NormalOutcome): number {
-  const usesBroker = calls.some(({ isJob }) => isJob) && counted.some(({ isJob, isHttp }) => !isJob && !isHttp);
-  return usesBroker ? Math.max(0, ...repeats.slice(0, 2).map(({ waitedMs }) => waitedMs)) : 0;
+  const sendsMessage = calls.some(({ isJob }) => isJob) && counted.some(({ isJob, isHttp }) => !isJob && !isHttp);
+  return sendsMessage ? Math.max(0, ...repeats.slice(0, 2).map(({ waitedMs }) => waitedMs)) : 0;
 }
-
-export const endsProcess = (experiment: Experiment): boolean =>
-  experiment.hasCrashed ?? (endsCaller(experiment) || experiment.action?.type === 'restart');
 
 /**
  * Equal for two experiments that have left their work in the same places and states, so that it will go on alike. Every write

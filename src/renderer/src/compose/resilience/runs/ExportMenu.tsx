@@ -2,7 +2,7 @@
 import { Button, Menu } from '@mantine/core';
 import { IconChevronDown } from 'virtual:icons';
 import { baselineText } from '#core/compose/resilience/baseline/baseline.ts';
-import { isComplete, outcomeOf } from '#core/compose/resilience/baseline/outcome.ts';
+import { isSound, outcomeOf } from '#core/compose/resilience/baseline/outcome.ts';
 import { reportHtml } from '#core/compose/resilience/formats/report-html.ts';
 import type { ResilienceReport } from '#core/compose/resilience/result/report.ts';
 import { saveFile } from '../../../shared/save-file.ts';
@@ -22,7 +22,7 @@ function saveMarkdown(report: ResilienceReport): void {
 
 export function ExportMenu({ report }: { report: ResilienceReport }) {
   // Checks that are missing from a baseline could later get worse unnoticed.
-  const canSave = isComplete(report);
+  const canSave = isSound(report);
   const save = () => saveFile('resilience.json', new Blob([baselineText(report)], { type: 'application/json' }));
   return (
     <Menu position="bottom-end">
