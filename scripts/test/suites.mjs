@@ -62,7 +62,9 @@ export const SUITES = {
       [
         [{ ...live, vitest: ['gate', 'resilience'], workers: 5 }],
         [{ ...onDocker, name: 'e2e-verdicts', anyOf: ['resilience'] }, podman],
-        [...staticStages, { ...unitStage, workers: 1 }].map(inBackground),
+        [...staticStages, { ...unitStage, workers: 1, env: { ORRERY_GENERATED_APPLICATIONS: '2000' } }].map(
+          inBackground,
+        ),
       ],
       [
         // Both have a test of the ports that the courses prescribe, so they take turns.

@@ -34,7 +34,10 @@ export const resilienceStart = z.strictObject({
       preferred: z.array(z.string()).max(500).optional(),
       /** By write, what a baseline has of it. Other checks go first. */
       covered: z
-        .record(z.string(), z.object({ changes: z.array(z.string()), faults: z.array(z.enum(WRITE_FAULTS)) }))
+        .record(
+          z.string(),
+          z.object({ changes: z.array(z.string()).optional(), faults: z.array(z.enum(WRITE_FAULTS)) }),
+        )
         .optional(),
     })
     .optional(),

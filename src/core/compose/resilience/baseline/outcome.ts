@@ -1,6 +1,6 @@
 /** The overall result of a run, from which its exit code follows. Pure. */
 import type { BaselineComparison } from './baseline.ts';
-import { isExcluded } from '../experiments/model/write-row.ts';
+import { isExcluded, isUnchosen } from '../experiments/model/write-row.ts';
 import { unconfirmedIn } from '../result/comparison.ts';
 import { coverageOf } from '../result/coverage.ts';
 import { invalidatesRun } from '../facts/preflight.ts';
@@ -34,7 +34,7 @@ export function isSound(report: ResilienceReport): boolean {
     // The connections of such a container may be missing.
     unobserved.length > 0 ||
     // A user who names a write, or a `--read`, relies on its verdict.
-    (!sandbox?.shard && writes.some(isExcluded) && writes.some((row) => row.reason && !isExcluded(row))) ||
+    (!sandbox?.shard && writes.some(isUnchosen) && writes.some((row) => row.reason && !isExcluded(row))) ||
     (hasNote(report, 'note.reads-untested') && hasNote(report, 'note.data-untested')) ||
     writes.some(({ reason }) => reason?.text === 'resilience.write.untested.error')
   );

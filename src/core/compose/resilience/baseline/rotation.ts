@@ -18,13 +18,16 @@ export function dueOf(checks: readonly WriteCheck[]): Pick<Baseline, 'due'> {
     : { due: Object.fromEntries(byRequest.map(([request, own]) => [request, faultsIn(own)])) };
 }
 
-export const coveredBy = (baseline: Baseline): Covered =>
-  Object.fromEntries(
-    Object.entries(baseline.writes ?? {}).map(([request, { changes }]) => [
-      request,
-      { changes, faults: WRITE_FAULTS.filter((fault) => !dueIn(baseline, request).includes(fault)) },
-    ]),
+export function coveredBy(baseline: Baseline): Covered {
+  const { writes = {}, untested = [], due = {} } = baseline;
+  const entryOf = (request: string): Covered[string] => ({
+    ...(Object.hasOwn(writes, request) && { changes: writes[request]?.changes ?? [] }),
+    faults: WRITE_FAULTS.filter((fault) => !dueIn(baseline, request).includes(fault)),
+  });
+  return Object.fromEntries(
+    [...Object.keys({ ...writes, ...due }), ...untested].map((request) => [request, entryOf(request)]),
   );
+}
 
 /**
  * The baseline after a run with a time limit. It gains the checks that have passed for the first time, and accepts no weak spot.
@@ -36,13 +39,14 @@ export function rotated(baseline: Baseline, report: ResilienceReport, { worse }:
     for (const fault of WRITE_FAULTS.filter((name) => faults[name]?.length === 0))
       ((next.writes ??= {})[request] ??= { changes, faults: {} }).faults[fault] ??= [];
   const unreached = unreachedChecksOf(report);
+  const known = coveredBy(baseline);
   const left = unreached.filter(
-    ({ request, fault }) => !baseline.writes?.[request] || dueIn(baseline, request).includes(fault),
+    ({ request, fault }) => !Object.hasOwn(known, request) || dueIn(baseline, request).includes(fault),
   );
   const failed = (report.writes ?? []).flatMap(({ request, cells }) =>
     cells.flatMap(({ fault }) =>
       worse.some((check) => check.edge === request && check.fault === fault) ? { request, fault } : [],
     ),
   );
-  return { ...next, ...dueOf(unreached.length === 0 ? [] : [...(left.length > 0 ? left : unreached), ...failed]) };
+  return { ...next, ...dueOf([...(left.length > 0 ? left : unreached), ...failed]) };
 }

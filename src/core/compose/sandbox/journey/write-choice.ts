@@ -19,9 +19,9 @@ export function chosenBy<Request>(
   const [naming = [], skipping = []] = [only, skipped].map((patterns) =>
     patterns.filter((pattern) => isNamed(pattern, request)),
   );
-  const isLeftOut = skipping.length > 0 || (only.length > 0 && naming.length === 0);
+  const reason = skipping.length > 0 ? 'skipped' : only.length > 0 && naming.length === 0 && 'excluded';
   return {
     patterns: [...naming, ...skipping],
-    reason: isLeftOut ? message('resilience.write.untested.excluded') : null,
+    reason: reason ? message(`resilience.write.untested.${reason}`) : null,
   };
 }

@@ -10,6 +10,7 @@ export type Round = (typeof ROUNDS)[number];
 export type Task = { round: Round; write: number; fault?: WriteFault };
 
 export type Order = {
+  roundOf(task: Task): Round;
   /** Within a round, the write with the lowest rank goes first. */
   rankOf(write: number): number;
   /** What an earlier run has done gets a higher tier, and waits for everything in a lower one. */
@@ -87,14 +88,15 @@ export class ExperimentQueue {
     if (this.#running !== null || this.#isChoosing) return;
     this.#isChoosing = true;
     const pause = this.#clock.sleep(0);
-    void Promise.allSettled([pause]).then(() => {
+    const grantNext = (): void => {
       const entry = this.#firstOf(this.#waiting);
       this.#isChoosing = false;
       if (entry === undefined) return;
       this.#waiting.delete(entry);
       this.#running = { entry, sinceMs: this.#clock.now() };
       entry.grant?.(pause);
-    });
+    };
+    pause.then(grantNext, grantNext);
   }
 
   #charge(): void {
@@ -110,11 +112,11 @@ export class ExperimentQueue {
   }
 
   #keysOf({ task, position, waitRank = -1 }: Entry): number[] {
-    const { round, write, fault } = task;
+    const { write, fault } = task;
     const isSlow = fault !== undefined && this.slow.has(write);
     const isLong = waitRank >= 0;
     const tiers = [this.#order.tierOf(task), Number(isLong), Number(isSlow && !isLong)];
-    return [...tiers, waitRank, ROUNDS.indexOf(round), this.#order.rankOf(write), position];
+    return [...tiers, waitRank, ROUNDS.indexOf(this.#order.roundOf(task)), this.#order.rankOf(write), position];
   }
 
   #firstOf(entries: Iterable<Entry>): Entry | undefined {

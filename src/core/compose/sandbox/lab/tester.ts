@@ -9,13 +9,10 @@ import {
   acknowledgementMs,
   areComplete,
   backoffMs,
-  endsWithResponse,
-  jobsEndMs,
   jobsMs,
   referenceMs,
-  usesBroker,
 } from '../../resilience/experiments/waiting/patience.ts';
-import { RETRY_MS, SETTLE_MS, SUSPICION_MS } from '../../resilience/experiments/model/times.ts';
+import { SETTLE_MS } from '../../resilience/experiments/model/times.ts';
 import {
   comparesReads,
   endsCaller,
@@ -40,14 +37,10 @@ import { FormFailures } from '../journey/form-failures.ts';
 import { StoppedWorkers } from './stopped-workers.ts';
 import { canInject } from '../../resilience/experiments/cases/in-process.ts';
 import type { ExperimentQueue } from './queue.ts';
-import { mayRetryInMemory, waitRankOf, Waits, type Draft } from './waits.ts';
+import { recoveryFor, waitAfter, Waits, type Draft, type Wait } from './waits.ts';
+import { Postponement } from './postponement.ts';
 
 const PAUSE_MS = 200;
-/** A service that takes longer to restart is not restarted to postpone a wait. */
-const RESTART_MS_MAX = 15_000;
-
-/** How long a wrong outcome gets to turn right. */
-type Wait = 'full' | 'brief' | 'none';
 
 type Patience = (draft: Experiment) => number;
 
@@ -77,7 +70,7 @@ export class Tester {
   #confirmed: { write: number; check: string; cause: Cause }[] = [];
   readonly #queue: ExperimentQueue;
   readonly #waits: Waits;
-  readonly #slowStarters = new Set<string>();
+  readonly #postponement: Postponement;
   /** The write whose steps may have left something in memory, because it failed after them. */
   #unfinished: number | null = null;
   /** The write that has not succeeded since its last cut or kill. Its service may still be waiting to reconnect. */
@@ -91,6 +84,7 @@ export class Tester {
 
   constructor(context: Context, queue: ExperimentQueue) {
     [this.#queue, this.#waits] = [queue, new Waits(context.arrivalMs)];
+    this.#postponement = new Postponement(context.bench, queue);
     [this.#context, this.workers] = [context, new StoppedWorkers(context)];
     // A read starts none of the write's jobs, so those are not awaited.
     this.#references = new References(context, this, (plan) => this.#perform(plan, () => SETTLE_MS, 0));
@@ -147,17 +141,10 @@ export class Tester {
     const { experiments } = this.#context;
     if (!this.workers.areAny || experiments.faultOf(draft) === null || !draft.isInForce) return false;
     if (experiments.judge(draft).kind === null)
-      return this.#recoveryFor(draft)?.beforeWorkers !== undefined && !queuesJob(experiments.normalOf(draft.write));
+      return (
+        recoveryFor(experiments, draft)?.beforeWorkers !== undefined && !queuesJob(experiments.normalOf(draft.write))
+      );
     return draft.waitedMs >= Math.max(SETTLE_MS, this.#jobsMs(draft)) && !this.#isListed(draft);
-  }
-
-  /** For a lost response, the experiment that has cut the same call before it was served, and has ended right. */
-  #recoveryFor({ write, sent, action }: ExperimentPlan): Recorded | undefined {
-    const { experiments } = this.#context;
-    if (action?.type !== 'cut-after') return undefined;
-    return experiments
-      .like({ write, sent, action: { ...action, type: 'cut-before' } })
-      .find((one) => one.isInForce && experiments.judge(one).kind === null);
   }
 
   /** The response to a second delivery without a fault. It is not recorded, because `twice` judges that experiment. */
@@ -302,24 +289,10 @@ export class Tester {
   async #repeatWithControl(plan: ExperimentPlan, suspect: Recorded): Promise<void> {
     const { experiments } = this.#context;
     const write = experiments.parentOf(plan.write);
-    if (!repeatsCut(experiments, suspect)) await this.#runInForce(plan, this.#waitAfter(suspect));
+    if (!repeatsCut(experiments, suspect)) await this.#runInForce(plan, waitAfter(experiments, suspect));
     // A worker may take longer to exit than that repeat has waited.
     if (suspect.hasCrashed) await this.#recover(write);
     await this.#run({ write, sent: [write] }, 'brief');
-  }
-
-  /** How long its repeat has to wait. A surplus ends the wait early, so it says nothing about how late the jobs may be. */
-  #waitAfter(suspect: Experiment): Wait {
-    const { experiments } = this.#context;
-    const normals = suspect.sent.map((write) => experiments.normalOf(write));
-    if (
-      suspect.lateMs === 0 &&
-      !comparesReads(suspect) &&
-      !suspect.action?.isRetried &&
-      normals.every(endsWithResponse)
-    )
-      return 'none';
-    return experiments.judge(suspect).kind === 'repeated-write' ? 'full' : 'brief';
   }
 
   /** Whether the report already has all that is wrong with it. */
@@ -338,64 +311,46 @@ export class Tester {
     return this.#run(plan, wait);
   }
 
-  /** An outcome that needs a long wait is first recorded as provisional, and is tried again when the other tasks have run. */
   async #run(plan: ExperimentPlan, wait: Wait, mayPostpone = true): Promise<Recorded> {
     const { experiments, arrivalMs, bench, record } = this.#context;
     const write = experiments.parentOf(plan.write);
     if (bench.services.hasRestarted) await this.#recover(write);
     const normal = experiments.normalOf(write);
     if (endsCaller(plan)) await bench.clock.sleep(acknowledgementMs(normal));
-    const [recovered, rank] = [this.#recoveryFor(plan), waitRankOf(normal, plan)];
-    const last: { draft?: Draft; ms: number; isProvisional: boolean } = { ms: 0, isProvisional: false };
+    const recovered = recoveryFor(experiments, plan);
+    const last: { draft?: Draft; ms: number; shortMs: number | null } = { ms: 0, shortMs: null };
     const patience: Patience = (experiment) => {
-      const draft = {
-        experiment,
-        normal,
-        judgement: experiments.judge(experiment),
-        causes: experiments.causesOf(experiment),
-      };
-      const isWrong = draft.judgement.kind !== null;
-      if (last.draft?.judgement.kind && !isWrong) this.#waits.noteRecovery(experiment);
-      const isKnown = draft.causes.every((cause) =>
-        this.#confirmed.some((known) => isSameCause(cause, known.cause, known.write === write)),
-      );
-      const isBrief =
-        (wait !== 'full' && !addsCause(experiments, experiment)) ||
-        (draft.causes.length > 0 && this.#isListed(experiment));
-      const waits = experiment.isInForce && (wait !== 'none' || experiment.lateMs > 0);
-      const shortMs = Math.max(SUSPICION_MS, jobsEndMs(normal, experiment));
-      Object.assign(last, { draft, ms: waits ? this.#waits.msFor(draft, { isBrief, isKnown }) : 0 });
-      last.isProvisional =
-        mayPostpone && last.ms > shortMs + 2 * RETRY_MS && this.#canPostpone(draft) && this.#queue.isOvertaken(rank);
-      const retryMs = recovered && !isWrong ? backoffMs(normal, experiment, recovered, arrivalMs) : 0;
-      return Math.max(last.isProvisional ? shortMs : last.ms, retryMs, isRace(plan) ? this.#jobsMs(plan) : 0);
+      const [judgement, causes] = [experiments.judge(experiment), experiments.causesOf(experiment)];
+      if (last.draft?.judgement.kind && !judgement.kind) this.#waits.noteRecovery(experiment);
+      last.draft = { experiment, normal, judgement, causes };
+      last.ms = this.#waitMs(last.draft, wait);
+      last.shortMs = mayPostpone ? this.#postponement.shortMsFor(last.draft, last.ms) : null;
+      const retryMs = recovered && !judgement.kind ? backoffMs(normal, experiment, recovered, arrivalMs) : 0;
+      return Math.max(last.shortMs ?? last.ms, retryMs, isRace(plan) ? this.#jobsMs(plan) : 0);
     };
     const experiment = await this.#perform(plan, patience, this.#jobsMs(plan), (done) => {
-      if (!last.isProvisional) return this.keep(done);
+      if (last.shortMs === null) return this.keep(done);
       record({ type: 'provisional', ...done });
       return { type: 'experiment', atMs: done.endMs, ...done };
     });
-    if (!last.isProvisional && last.draft) this.#waits.noteEnd(last.draft, last.ms);
-    if (!last.isProvisional) return experiment;
-    if (mayRetryInMemory(experiment)) await this.#restart(plan.action?.point.from ?? '');
-    await this.#queue.yield(rank);
+    if (last.draft && last.shortMs === null) this.#waits.noteEnd(last.draft, last.ms);
+    if (!last.draft || last.shortMs === null) return experiment;
+    await this.#postponement.awaitTurn(last.draft, () => this.settle());
     return this.#run(plan, wait, false);
   }
 
-  /** What is pending must not come to life in another experiment. A restore removes it from a store, and a restart from memory. */
-  #canPostpone({ experiment, normal }: Draft): boolean {
-    const { from = '' } = experiment.action?.point ?? {};
-    const canRestart = this.#context.bench.services.nodesOf(from).length > 0 && !this.#slowStarters.has(from);
-    return isInterruption(experiment) && !usesBroker(normal) && (canRestart || !mayRetryInMemory(experiment));
-  }
-
-  async #restart(service: string): Promise<void> {
-    const { services, clock } = this.#context.bench;
-    const startMs = clock.now();
-    for (const node of services.nodesOf(service)) await services.kill(node);
-    await services.awaitRunning();
-    await this.settle();
-    if (clock.now() - startMs > RESTART_MS_MAX) this.#slowStarters.add(service);
+  #waitMs(draft: Draft, wait: Wait): number {
+    const [{ experiments }, { experiment, causes }] = [this.#context, draft];
+    if (!experiment.isInForce || (wait === 'none' && experiment.lateMs === 0)) return 0;
+    const write = experiments.parentOf(experiment.write);
+    const isKnown = causes.every((cause) =>
+      this.#confirmed.some((known) => isSameCause(cause, known.cause, known.write === write)),
+    );
+    const isRepeat = wait !== 'full' && !addsCause(experiments, experiment);
+    return this.#waits.msFor(draft, {
+      isKnown,
+      isBrief: isRepeat || (causes.length > 0 && this.#isListed(experiment)),
+    });
   }
 
   /** Repeats the write until it works again, if need be after a restart. */

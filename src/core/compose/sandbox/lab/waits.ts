@@ -1,14 +1,20 @@
 /** What a run has learned about waiting, so that each cause gets its long wait only once. */
 import { edgeText } from '../../resilience/edge.ts';
-import type { Judgement } from '../../resilience/experiments/judge/experiments.ts';
+import type { Experiments, Judgement } from '../../resilience/experiments/judge/experiments.ts';
 import type { Cause } from '../../resilience/experiments/model/write-row.ts';
 import type { NormalOutcome } from '../../resilience/experiments/noise/normal-outcome.ts';
 import { dueMs } from '../../resilience/experiments/judge/scheduled-jobs.ts';
-import { endsProcess } from '../../resilience/experiments/model/plans.ts';
+import { comparesReads, endsProcess } from '../../resilience/experiments/model/plans.ts';
 import { RETRY_MS, SUSPICION_MS, SWEEP_MS } from '../../resilience/experiments/model/times.ts';
-import { jobsEndMs, JITTER, patienceMs, tracesOf, usesBroker } from '../../resilience/experiments/waiting/patience.ts';
+import {
+  endsWithResponse,
+  jobsEndMs,
+  JITTER,
+  patienceMs,
+  tracesOf,
+  usesBroker,
+} from '../../resilience/experiments/waiting/patience.ts';
 import type { Experiment, ExperimentPlan } from '../../resilience/recording/experiment-events.ts';
-import { meetsJob } from '../../resilience/experiments/noise/steps.ts';
 
 export type Draft = { experiment: Experiment; normal: NormalOutcome; judgement: Judgement; causes: Cause[] };
 
@@ -16,10 +22,22 @@ export type Draft = { experiment: Experiment; normal: NormalOutcome; judgement: 
 export const mayRetryInMemory = (experiment: Experiment): boolean =>
   !endsProcess(experiment) && experiment.responses.some(({ isAcknowledged }) => isAcknowledged);
 
-/** A call that fails is commoner than an exit, and that is commoner than a lost response. A job's own faults go before those of its request. */
-export function waitRankOf(normal: NormalOutcome, plan: ExperimentPlan): number {
-  const rank = ['cut-before', 'kill'].indexOf(plan.action?.type ?? '');
-  return 2 * (rank < 0 ? 2 : rank) + Number(!meetsJob(normal, plan));
+/** How long a wrong outcome gets to turn right. */
+export type Wait = 'full' | 'brief' | 'none';
+
+/** For the repeat of a wrong outcome. A surplus ends the wait early, so it says nothing about how late the jobs may be. */
+export function waitAfter(experiments: Experiments, suspect: Experiment): Wait {
+  const isPrompt = suspect.lateMs === 0 && suspect.sent.every((write) => endsWithResponse(experiments.normalOf(write)));
+  if (isPrompt && !comparesReads(suspect) && !suspect.action?.isRetried) return 'none';
+  return experiments.judge(suspect).kind === 'repeated-write' ? 'full' : 'brief';
+}
+
+/** For a lost response, the experiment that has cut the same call before it was served, and has ended right. */
+export function recoveryFor(experiments: Experiments, { write, sent, action }: ExperimentPlan): Experiment | undefined {
+  if (action?.type !== 'cut-after') return undefined;
+  return experiments
+    .like({ write, sent, action: { ...action, type: 'cut-before' } })
+    .find((cut) => cut.isInForce && experiments.judge(cut).kind === null);
 }
 
 const exitOf = ({ action }: Experiment): string => `exit of ${action?.point.from}`;

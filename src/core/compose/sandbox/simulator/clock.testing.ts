@@ -16,6 +16,10 @@ export class VirtualClock implements Clock {
     return new Promise((resolve) => this.#timers.after(Math.max(0, ms), resolve));
   }
 
+  after(ms: number, run: () => void): void {
+    this.#timers.after(ms, run);
+  }
+
   /** The clock of a run, which rejects once `signal` has aborted. */
   until(signal: AbortSignal): Clock {
     return { now: () => this.now(), sleep: (ms) => this.sleep(ms).then(() => signal.throwIfAborted()) };
@@ -24,7 +28,8 @@ export class VirtualClock implements Clock {
   /** Lets time pass until `work` has settled. */
   async run<Result>(work: Promise<Result>): Promise<Result> {
     const state = { isSettled: false };
-    void Promise.allSettled([work]).then(() => (state.isSettled = true));
+    const settle = (): boolean => (state.isSettled = true);
+    work.then(settle, settle);
     for (await setImmediate(); !state.isSettled; await setImmediate())
       if (!this.#timers.advanceToNext()) throw new Error('deadlock: nothing waits for a timer');
     return work;

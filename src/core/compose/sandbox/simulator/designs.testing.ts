@@ -195,13 +195,15 @@ export function applicationOf(design: Design): Application {
     if (extras.includes('charge')) await insist(() => process.charge(amount, id));
     if (design.job === 'swept')
       await process.redis('LPUSH', 'jobs', (redis) => redis.push('jobs', job ?? 0)).catch(ignore);
-    if (design.job === 'resumed') void runJob(design, process, job ?? 0);
+    if (design.job === 'resumed') process.spawn(runJob(design, process, job ?? 0));
     return undefined;
   };
   return {
     tables: {
       ...Object.fromEntries(steps.map(([table, { seed }]) => [table, seed])),
-      ...{ users: [{ id: 1, seen_at: timeOf(design, SEEDED_MS) }], requests: [], shipments: [] },
+      users: [{ id: 1, seen_at: timeOf(design, SEEDED_MS) }],
+      requests: [],
+      shipments: [],
     },
     keys: [
       ['cart:7', 'lamp', DAY_MS],

@@ -36,7 +36,7 @@ function meaningOf(value: Cell): Cell {
 function stateOf({ database, redis, charges }: World): string {
   const tables = database.tables.filter((table) => table !== IRRELEVANT_TABLE);
   const rowsOf = (table: string): string[] =>
-    database.rowsOf(table).map(({ id: _, ...cells }) => String(Object.values(cells).map(meaningOf)));
+    database.rowsOf(table).map((row) => String(Object.values({ ...row, id: 0 }).map(meaningOf)));
   const parts = [...tables.map(rowsOf), [...charges.values()].map(String)].map((rows) => rows.toSorted());
   return JSON.stringify([parts, DATA_KEYS.map((key) => redis.get(key))]);
 }
@@ -71,9 +71,12 @@ function endingOf(application: Application, requestCount: number, fault?: Fault,
           { length: fault === 'outage' ? OUTAGE_CALLS : 1 },
           (_, age) => `${peer} ${name} ${count - age}`,
         );
-        void (earlier.includes(target ?? '') ? verdictOn(peer) : Promise.resolve('pass' as const)).then((verdict) =>
-          decide(id, verdict),
-        );
+        if (earlier.includes(target ?? ''))
+          verdictOn(peer).then(
+            (verdict) => decide(id, verdict),
+            () => decide(id, 'pass'),
+          );
+        else decide(id, 'pass');
       },
     });
     for (let sent = 0; sent < requestCount; sent += 1) await responses[responses.push(world.request(ROUTE)) - 1];

@@ -39,6 +39,11 @@ export class Process implements Caller {
     if (!this.isAlive) await new Promise(() => undefined);
   }
 
+  /** Nothing awaits `work`. If it fails, the service exits. */
+  spawn(work: Promise<unknown>): void {
+    work.catch(() => this.exit());
+  }
+
   exit(): void {
     this.isAlive = false;
     for (const listener of this.onExit) listener();
@@ -99,7 +104,12 @@ export class Process implements Caller {
   redis<Result>(command: string, key: string, serve: (redis: World['redis']) => Result | Promise<Result>) {
     const keyword = key.split(':', 1).join();
     const call: Call = {
-      ...{ to: REDIS, protocol: 'redis', callerPort: 1, command, name: `${command} ${keyword}`, keyword },
+      to: REDIS,
+      protocol: 'redis',
+      callerPort: 1,
+      command,
+      name: `${command} ${keyword}`,
+      keyword,
       role: command === 'GET' ? 'read' : 'write',
       ...(!['GET', 'EVAL', 'BRPOP'].includes(command) && writeOf(command)),
       ...(command === 'BRPOP' && { response: 'blocking', callerPort: 2 }),
@@ -115,13 +125,11 @@ export class Process implements Caller {
   charge(cents: number, key?: string): Promise<void> {
     const content = String(cents);
     const call: Call = {
-      ...{
-        to: PROVIDER,
-        protocol: 'http',
-        callerPort: this.#world.nextPort(),
-        command: 'POST /charges',
-        role: 'write',
-      },
+      to: PROVIDER,
+      protocol: 'http',
+      callerPort: this.#world.nextPort(),
+      command: 'POST /charges',
+      role: 'write',
       write: key === undefined ? 'once' : 'idempotent',
       ended: { hash: key ?? content, content },
     };

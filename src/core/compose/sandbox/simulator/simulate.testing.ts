@@ -50,7 +50,7 @@ export function simulate(
     const journey = new Journey({ stores, clock }, gates, await stores.save(), () => undefined);
     await gates.refresh();
     await runSmokeTest(world, Object.keys(application.routes), journey);
-    if (limitMs !== undefined) void clock.sleep(limitMs).then(() => stop.abort());
+    if (limitMs !== undefined) clock.after(limitMs, () => stop.abort());
     const reads = Object.keys(application.routes).flatMap((route) => route.match(/(?<=^GET ).*/) ?? []);
     const writes = writesOf(
       journey,

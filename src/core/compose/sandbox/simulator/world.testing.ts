@@ -83,7 +83,7 @@ export class World {
     if (this.#processes.get(service)?.isAlive) return;
     const process = new Process(this, service);
     this.#processes.set(service, process);
-    for (const loop of this.#application.loops?.[service] ?? []) void loop(process);
+    for (const loop of this.#application.loops?.[service] ?? []) process.spawn(loop(process));
   }
 
   #storesPort(): Stores {

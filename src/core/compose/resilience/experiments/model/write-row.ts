@@ -122,7 +122,7 @@ export type WriteRow = {
 };
 
 /** By write, the tables that it changed in an earlier run, and the faults that may wait because they have had their turn. */
-export type Covered = Record<string, { changes: string[]; faults: WriteFault[] }>;
+export type Covered = Record<string, { changes?: string[] | undefined; faults: WriteFault[] }>;
 
 export type SandboxSummary = {
   faults: WriteFault[];
@@ -144,7 +144,10 @@ export const UNFINISHED = 'resilience.write.unfinished';
 /** False for a check that had found or suspected something when the run was stopped. */
 export const isFinished = ({ doubt }: WriteCell): boolean => doubt?.text !== UNFINISHED;
 
-export const isExcluded = ({ reason }: WriteRow): boolean => reason?.text === 'resilience.write.untested.excluded';
+/** Whether the user has chosen other writes. */
+export const isUnchosen = ({ reason }: WriteRow): boolean => reason?.text === 'resilience.write.untested.excluded';
+export const isExcluded = (row: WriteRow): boolean =>
+  isUnchosen(row) || row.reason?.text === 'resilience.write.untested.skipped';
 
 /** Whether the user has chosen it, and no check could judge it. A fault that does not apply needs no verdict. */
 export const lacksVerdict = (row: WriteRow): boolean =>

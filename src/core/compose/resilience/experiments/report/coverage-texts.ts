@@ -4,6 +4,7 @@ import type { ResilienceMessage } from '../../message.ts';
 
 export const coverageTexts: Record<ResilienceMessage['text'], Text> = {
   'resilience.write.untested.excluded': ['not chosen', 'non choisie', 'no elegida'],
+  'resilience.write.untested.skipped': ['left out with --skip', 'omise par --skip', 'omitida con --skip'],
   'resilience.write.untested.elsewhere': [
     'the copy that was to test it has not reached it',
     'la copie qui devait la tester ne l’a pas atteinte',
