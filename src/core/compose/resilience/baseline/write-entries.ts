@@ -156,10 +156,7 @@ export function compareWrites(entries: WriteEntries | undefined, { writes = [], 
       else if (cell === undefined || hasLostVerdict(cell))
         notCompared.push({
           ...check,
-          said:
-            cell?.said[0] ??
-            row?.reason ??
-            message(`resilience.write.${row ? 'unfinished' : 'gone'}`, { names: 'none' }),
+          said: cell?.said[0] ?? row?.reason ?? message(`resilience.write.${row ? 'unfinished' : 'gone'}`),
         });
       else if (gone)
         notCompared.push({ ...check, said: message('resilience.write.unconfirmed.places', { names: gone }) });

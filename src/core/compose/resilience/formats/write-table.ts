@@ -57,7 +57,8 @@ export function writeCheckLines(
       ({ key, source = '', code = '' }) => `${source} ${outputs[key] ?? code}`.trim() || [],
     );
     const suspected = (cell.provisional ?? []).map((weakness) => joinMessages(suspicionOf(weakness)));
-    if (state === 'unclear' && suspected.length > 0) return suspected;
+    const unfinished = cell.state === 'weak' && cell.doubt && !isFinished(cell) ? englishText(cell.doubt) : [];
+    if (state === 'unclear' && (suspected.length > 0 || cell.state === 'weak')) return [suspected, unfinished].flat();
     return cell.state === state ? [[writeCellText(cell), ...log.slice(0, 1)].join('; log: ')] : [];
   };
   const checks = writes.flatMap(({ request, cells }) =>

@@ -2,6 +2,16 @@
 import type { Text } from '../../../shared/texts.ts';
 
 export const legacyTexts: Record<string, Text> = {
+  'resilience.write.errors': [
+    'one of two requests at once fails with {names}',
+    'l’une de deux requêtes simultanées échoue avec {names}',
+    'una de dos peticiones a la vez falla con {names}',
+  ],
+  'resilience.write.failing': [
+    'a server error beside a simultaneous request, which is no weak spot if the data stays right: {request}',
+    'une erreur du serveur avec une requête simultanée, sans être un point faible si les données restent justes : {request}',
+    'un error del servidor junto a una petición simultánea, que no es un punto débil si los datos quedan bien: {request}',
+  ],
   'resilience.write.in-doubt': [
     'these requests record a failure when a call has taken effect and only its response is lost; check that something asks that service later: {names}',
     'ces requêtes enregistrent un échec quand un appel a pris effet et que seule sa réponse s’est perdue ; vérifiez que ce service est interrogé plus tard : {names}',

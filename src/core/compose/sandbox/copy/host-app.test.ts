@@ -34,3 +34,13 @@ test('each folder of the host comes from the overlay of its own file system', ()
 test('a port as it is typed', () => {
   expect([' 3000 ', '', '0', '65536', '3e3', ':80'].map(portOf)).toEqual([3000, null, null, null, null, null]);
 });
+
+test('the other servers of the host become unreachable, and a socket below /run gets its folder', () => {
+  const app = { commands: ['npm start'], port: 3000, folder: '/home/ada/shop', env: {} };
+  const socket = '/run/postgresql/.s.PGSQL.5433';
+  const [service] = hostServicesOf(app, { ...FACTS, servers: [3000, 5433, socket] }, [], true);
+  expect(service?.model).toMatchObject({
+    command: [expect.stringContaining(`"unreachable":[5433,"${socket}"]`)],
+    tmpfs: ['/run/postgresql:mode=1777'],
+  });
+});

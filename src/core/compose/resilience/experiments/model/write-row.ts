@@ -142,7 +142,7 @@ export const suspicionOf = ({ said, when }: WriteWeakness): ResilienceMessage[] 
 
 export const UNFINISHED = 'resilience.write.unfinished';
 /** False for a check that had found or suspected something when the run was stopped. */
-export const isFinished = ({ doubt }: WriteCell): boolean => doubt?.text !== UNFINISHED;
+export const isFinished = ({ doubt }: WriteCell): boolean => !doubt?.text.startsWith(UNFINISHED);
 
 /** Whether the user has chosen other writes. */
 export const isUnchosen = ({ reason }: WriteRow): boolean => reason?.text === 'resilience.write.untested.excluded';

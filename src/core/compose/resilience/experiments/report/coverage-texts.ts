@@ -252,9 +252,14 @@ export const coverageTexts: Record<ResilienceMessage['text'], Text> = {
     'un punto débil ha desaparecido, y otro sigue ahí',
   ],
   'resilience.write.unfinished': [
-    'the run ended before this check did{names, select, none {} other {; not yet cut: {names}}}',
-    'l’exécution a pris fin avant cette vérification{names, select, none {} other { ; pas encore coupé : {names}}}',
-    'la ejecución terminó antes que esta comprobación{names, select, none {} other {; aún sin cortar: {names}}}',
+    'the run ended before this check did',
+    'l’essai s’est terminé avant cette vérification',
+    'la prueba terminó antes que esta comprobación',
+  ],
+  'resilience.write.unfinished.cut': [
+    'the run ended before this check did; not yet cut: {names}',
+    'l’exécution a pris fin avant cette vérification ; pas encore coupé : {names}',
+    'la ejecución terminó antes que esta comprobación; aún sin cortar: {names}',
   ],
   'resilience.write.unreached.writes': [
     '{count, plural, one {# write was} other {# writes were}} not reached: {names}',

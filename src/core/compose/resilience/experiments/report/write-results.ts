@@ -107,7 +107,8 @@ function unfinishedOf(experiments: Experiments, { write, fault, own }: Check): R
     plans.flatMap(({ action }) => (action ? edgeText(action.point) : []));
   const planned = edgesOf(fault === 'cut' ? cutsOf(experiments.normalOf(write)).map((action) => ({ action })) : []);
   const tried = edgesOf([...own, ...experiments.provisional.filter((one) => one.write === write)]);
-  return message(UNFINISHED, { names: listOf(planned.filter((edge) => !tried.includes(edge))) || 'none' });
+  const names = listOf(planned.filter((edge) => !tried.includes(edge)));
+  return names ? message(`${UNFINISHED}.cut`, { names }) : message(UNFINISHED);
 }
 
 /** What was found without the write's late job stands until the check has been completed with it. */
