@@ -39,6 +39,8 @@ export const resilienceStart = z.strictObject({
           z.object({ changes: z.array(z.string()).optional(), faults: z.array(z.enum(WRITE_FAULTS)) }),
         )
         .optional(),
+      /** When the client will stop the run, in milliseconds since 1970. */
+      stopsAtMs: z.number().optional(),
     })
     .optional(),
   /** The connections to test, such as `api → store`. An empty list selects all. */

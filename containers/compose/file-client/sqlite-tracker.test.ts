@@ -193,3 +193,14 @@ test('a table that is rebuilt at a start, and so loses its triggers, still shows
   await volumes.restore(2);
   expect([volumes.changes(), db.prepare('select text from notes').all()]).toEqual([[], [{ text: 'saved' }]]);
 });
+
+test('after a schema tool has dropped the tables that it does not know, writes work and show', async () => {
+  const { db, file, volumes } = await open('wal');
+  for (const name of ['log', 'steps', 'fault']) connect(file).exec(`drop table orrery_tracking_${name}`);
+  expect(volumes.steps()).toEqual([]);
+  db.exec("insert into users (name) values ('bo')");
+  expect(volumes.steps()).toMatchObject([{ command: 'INSERT users' }]);
+  expect(volumes.changes()).toMatchObject([{ table: 'users', before: null, after: { name: 'bo' } }]);
+  await volumes.restore(0);
+  expect([volumes.changes(), db.prepare('select name from users').all()]).toEqual([[], [{ name: 'ada' }]]);
+});

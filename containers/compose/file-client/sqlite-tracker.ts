@@ -24,6 +24,7 @@ import {
   CLEARING,
   FAULT,
   installation,
+  LOG,
   objectsOf,
   quoted,
   STEPS,
@@ -115,6 +116,7 @@ export class SqliteTracker {
 
   /** The committed statements since the last call. */
   takeStatements(): Statement[] {
+    this.#repair();
     this.#readStatements();
     return this.#statements.splice(0);
   }
@@ -166,6 +168,7 @@ export class SqliteTracker {
   }
 
   fail(fault: StatementFault | null): void {
+    this.#repair();
     this.#write((db) => {
       db.exec(`DELETE FROM ${FAULT}`);
       const insert = db.prepare(`INSERT INTO ${FAULT} VALUES (?, ?, ?)`);
@@ -211,7 +214,7 @@ export class SqliteTracker {
   }
 
   get #sequences(): Saved['sequences'] {
-    if (!this.#db.prepare("SELECT 1 FROM sqlite_schema WHERE name = 'sqlite_sequence'").get()) return [];
+    if (!this.#has('sqlite_sequence')) return [];
     const statement = this.#db.prepare('SELECT name, seq FROM sqlite_sequence');
     statement.setReadBigInts(true);
     return statement.all() as Saved['sequences'];
@@ -244,8 +247,19 @@ export class SqliteTracker {
     this.#shadows = generation.shadows;
   }
 
+  /** A schema tool drops the tables that it does not know. Their triggers would then fail every write. The log stays incomplete. */
+  #repair(): void {
+    if (this.#intact || [LOG, STEPS, FAULT].every((table) => this.#has(table))) return;
+    this.#write((db) => db.exec(installation(db, tablesOf(db))));
+    this.#cursor = 0;
+  }
+
+  #has(table: string): boolean {
+    return this.#db.prepare('SELECT 1 FROM sqlite_schema WHERE name = ?').get(table) !== undefined;
+  }
+
   #readStatements(): void {
-    if (!this.#db.prepare('SELECT 1 FROM sqlite_schema WHERE name = ?').get(STEPS)) return;
+    if (!this.#has(STEPS)) return;
     const steps = this.#db.prepare(`SELECT rowid, command, day FROM ${STEPS} WHERE rowid > ?`).all(this.#cursor);
     for (const [index, { rowid, command, day }] of steps.entries()) {
       this.#cursor = Number(rowid);

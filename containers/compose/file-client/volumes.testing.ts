@@ -3,6 +3,7 @@ import os from 'node:os';
 import path from 'node:path';
 import koffi from 'koffi';
 import { onTestFinished, test as anywhere } from 'vitest';
+import type { FileRoot } from '../../shared/protocol/file-client.ts';
 import { kernelOf } from './kernel.ts';
 import { Volumes } from './volumes.ts';
 
@@ -20,8 +21,8 @@ export function makeVolume() {
     string,
   ];
   for (const one of [folder, source, scratch]) mkdirSync(one);
-  async function track() {
-    const volumes = new Volumes([{ folder, target: '/data', source }], (kernel ??= kernelOf(koffi)), scratch);
+  async function track(more: Partial<FileRoot> = {}) {
+    const volumes = new Volumes([{ folder, target: '/data', source, ...more }], (kernel ??= kernelOf(koffi)), scratch);
     onTestFinished(() => volumes.close());
     return { volumes, listing: await volumes.save(0) };
   }

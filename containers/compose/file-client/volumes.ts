@@ -8,6 +8,7 @@ import { FileTracker } from './file-tracker.ts';
 import { bytesOf, type Kernel } from './kernel.ts';
 import { Mirror } from './mirror.ts';
 import { SqliteTracker } from './sqlite-tracker.ts';
+import { UntrackedDatabases } from './untracked-databases.ts';
 
 /** Any other name of a folder may be an id, a date, or the beginning of a digest. */
 const WORD = /^(?![a-f]+$)[a-z_.-]{3,}$/i;
@@ -21,7 +22,7 @@ export class Volumes {
   readonly #files: FileTracker;
   /** By path. */
   readonly #databases = new Map<string, { store: string; tracker: SqliteTracker }>();
-  readonly #untracked = new Map<string, string>();
+  readonly #untracked = new UntrackedDatabases();
   readonly #mirror: Mirror;
 
   constructor(roots: readonly FileRoot[], kernel: Kernel, scratch: string) {
@@ -31,10 +32,10 @@ export class Volumes {
       has: (path: string) => this.#databases.get(path)?.tracker.isConnected === true,
       close: (path: string) => this.#databases.get(path)?.tracker.close(),
     };
-    const folders = this.#roots.map(({ folder }) => folder);
+    const folders = this.#roots.flatMap(({ folder, searchedExcept }) => (searchedExcept ? [] : folder));
     // Its journal lies beside it, in the container.
     for (const path of folders.filter((one) => statOf(one)?.isFile() && isDatabase(one)))
-      this.#untracked.set(path, 'it is mounted as a single file; mount its folder');
+      this.#untracked.add(path, 'it is mounted as a single file; mount its folder');
     this.#files = new FileTracker(
       folders.filter((one) => statOf(one)?.isDirectory()),
       {
@@ -58,10 +59,12 @@ export class Volumes {
     for (const { tracker } of this.#present) await tracker.save(state);
     const added: Pick<FileListing, 'tables'> = { tables: [] };
     for (const path of this.#files.databases) added.tables.push(...(await this.#adopt(path, state)));
+    for (const { folder, searchedExcept } of this.#roots)
+      if (searchedExcept) this.#untracked.search(folder, (path) => this.#shown(path) === searchedExcept);
     return {
       ...added,
       databases: [...this.#databases.values()].map(({ store }) => store),
-      untracked: [...this.#untracked].map(([path, cause]) => ({ service: this.#shown(path), cause })),
+      untracked: [...this.#untracked.known].map(([path, { cause }]) => ({ service: this.#shown(path), cause })),
       unmanaged: [...this.#files.unmanaged].map((path) => this.#shown(path)),
     };
   }
@@ -94,6 +97,7 @@ export class Volumes {
       ...this.#present.flatMap(({ tracker, ...place }) =>
         tracker.takeStatements().map((one) => ({ ...place, ...one })),
       ),
+      ...this.#untracked.takeWrites().map((write) => ({ ...write, store: this.#shown(write.path), command: 'WRITE' })),
       ...new Map(writes.map((one) => [one.command, one])).values(),
     ]
       .map(({ path, atMs, ...step }) => ({ ...step, root: this.#rootOf(path), atMs: atMs + offsetMs }))
@@ -115,7 +119,7 @@ export class Volumes {
 
   /** Returns the tables of a database that is new. */
   async #adopt(path: string, state: number): Promise<FileListing['tables']> {
-    if (this.#databases.has(path) || this.#untracked.has(path)) return [];
+    if (this.#databases.has(path) || this.#untracked.known.has(path)) return [];
     const name = textOf(path.slice(path.lastIndexOf('/') + 1));
     const isTaken = !name.includes('.') || [...this.#databases.values()].some((one) => one.store === name);
     const [store, tracker] = [isTaken ? this.#shown(path) : name, new SqliteTracker(textOf(path), this.#scratch)];
@@ -125,7 +129,7 @@ export class Volumes {
       return tracker.tables().map((table) => ({ store, ...table }));
     } catch (error) {
       tracker.close();
-      this.#untracked.set(path, messageOf(error));
+      this.#untracked.add(path, messageOf(error));
       return [];
     }
   }

@@ -12,8 +12,15 @@ export const PROGRAM_FOLDERS = ['node_modules', '__pycache__', '.venv', '.cache'
 /**
  * The client finds it at `folder`, and the services at `target`. `source` is the host's folder of which it is a copy.
  * An overlay follows its source for good, because it may go on showing a file that was replaced there.
+ * A root with `searchedExcept` is not tracked. It is only searched for SQLite databases, outside that path of the services.
  */
-export type FileRoot = { folder: string; target: string; source?: string; isOverlay?: boolean };
+export type FileRoot = {
+  folder: string;
+  target: string;
+  source?: string;
+  isOverlay?: boolean;
+  searchedExcept?: string;
+};
 
 /** `databases` are the SQLite files so far. `unmanaged` are the folders in which a program keeps a locked file open. */
 export type FileListing = {

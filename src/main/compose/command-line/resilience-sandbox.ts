@@ -36,6 +36,7 @@ export type SandboxOptions = LearnOptions & {
   /** A baseline's requests, and its checks that may wait. */
   preferred?: string[];
   covered?: Covered;
+  stopsAtMs?: number;
 };
 
 /** Throws `bad-usage`. */
@@ -73,13 +74,13 @@ export function checkSandboxOptions(options: SandboxOptions): void {
 }
 
 export function faultsOf(options: SandboxOptions): Pick<ResilienceStart, 'faults' | 'sandbox'> {
-  const { inPlace, faults, write: writes, skip: skipped, only, preferred, covered } = options;
+  const { inPlace, faults, write: writes, skip: skipped, only, preferred, covered, stopsAtMs } = options;
   if (inPlace) return { faults: (faults ?? FAULT_NAMES).filter(isOutage) };
   const { ofWrites, underTraffic } = sandboxFaults(faults, only);
   const shard = shardOf(options);
   return {
     faults: (shard?.index ?? 1) === 1 ? underTraffic : [],
-    sandbox: { faults: ofWrites, writes, skipped, preferred, covered, shard },
+    sandbox: { faults: ofWrites, writes, skipped, preferred, covered, stopsAtMs, shard },
   };
 }
 

@@ -291,7 +291,7 @@ async function resilience(
   const limit = limitTime(quietPorts, options.time);
   using heartbeat = new Heartbeat(limit.ports, options.learn === true);
   const { ports } = heartbeat;
-  const settings = settingsOf(ports, options);
+  const settings = settingsOf(ports, { ...options, ...(options.time && { stopsAtMs: limit.stopsAtMs }) });
   const { requests, storeLogin, outside } = settings;
   if (options.inPlace) checkInPlace(settings);
   let hasReport = false;

@@ -2,6 +2,7 @@
 import { listOf } from '../experiments/model/names.ts';
 import {
   isExcluded,
+  isFinished,
   isUnconfirmed,
   suspicionOf,
   type WriteCell,

@@ -41,6 +41,23 @@ export function fileRootsOf(
   return { roots, mounts };
 }
 
+/** The changes that the commands of `--app` make elsewhere on the host. Each of `uppers` holds those of one file system. */
+export function searchedRootsOf(
+  uppers: readonly DataMount[],
+  { hostFolder, services }: { hostFolder: string; services: string[] },
+): { roots: SharedRoot[]; mounts: DataMount[] } {
+  const folderOf = (index: number): string => `${FILE_CLIENT_FOLDERS.volumes}/host-${index}`;
+  return {
+    roots: uppers.map(({ target }, index) => ({
+      folder: folderOf(index),
+      target: target.replace(/\/$/, ''),
+      searchedExcept: hostFolder,
+      services,
+    })),
+    mounts: uppers.map((mount, index) => ({ ...mount, target: folderOf(index) })),
+  };
+}
+
 const SQLITE_FILE = /^(\/.+)\/[^/]+\.(?:sqlite3?|db)$/;
 /** The system keeps indexes of its own there. */
 const SYSTEM_FOLDER = /^\/(?:etc|usr\/(?:lib|share)|var\/(?:cache|lib\/(?:rpm|dnf|dpkg)))(?:\/|$)/;

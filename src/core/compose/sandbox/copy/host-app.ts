@@ -96,3 +96,12 @@ export function hostMountsOf(copy: string, facts: HostFacts): DataMount[] {
   ]);
   return [...folders].map(([target, folder]) => hostMountOf(copy, facts, folder, target));
 }
+
+/** What has been written to each overlay. */
+export const uppersOf = (copy: string, { fileSystems }: HostFacts): DataMount[] =>
+  fileSystems.map((target, index) => ({
+    kind: 'volume',
+    source: `${overlayName(copy, index)}-upper`,
+    target,
+    isWritable: false,
+  }));

@@ -121,6 +121,10 @@ export class Journey {
   #turn: Promise<unknown> = Promise.resolve();
   /** The latest write, and by each Redis that it has written to, when workers may go on. */
   #latest: { ended: Promise<void>; headStarts: Map<string, Promise<'pass'>> } | null = null;
+  /** The GETs of the smoke test that are being served. */
+  readonly #openReads = new Set<SeenCall>();
+  /** Set from a write's response until its state is saved. */
+  #settling: { saved: Promise<void>; isInterrupted: boolean } | null = null;
   #failure: unknown = null;
   /** When a request last wrote, other than over HTTP. */
   #writtenMs = 0;
@@ -185,6 +189,15 @@ export class Journey {
 
   #log(seen: SeenCall): 'pass' | Promise<'pass'> {
     const { call, isEntry } = seen;
+    if (isEntry && call.role === 'read') {
+      this.#openReads.add(seen);
+      void seen.ended.then(() => this.#openReads.delete(seen));
+    }
+    // What a GET stores is no part of the write before it.
+    if (this.#settling && call.role === 'write' && [...this.#openReads].some(({ callee }) => callee === seen.caller)) {
+      this.#settling.isInterrupted = true;
+      return this.#settling.saved.then(() => this.#log(seen));
+    }
     if (call.role === 'write' && !call.isJob && !call.isHttp) this.#writtenMs = this.#clock.now();
     if (!isEntry && call.role === 'write' && this.calls.length < CALLS_MAX)
       this.calls.push({ call, atMs: this.#clock.now() });
@@ -231,7 +244,7 @@ export class Journey {
   async #untilQuiet(): Promise<void> {
     const deadlineMs = this.#clock.now() + SETTLE_MS;
     do await this.#clock.sleep(POLL_MS);
-    while (this.#gates.quietMs < QUIET_MS && this.#clock.now() < deadlineMs);
+    while (this.#gates.quietMs < QUIET_MS && this.#clock.now() < deadlineMs && !this.#settling?.isInterrupted);
   }
 
   async #stateNow(name: string): Promise<Step> {
@@ -258,6 +271,17 @@ export class Journey {
   async #finish(step: Step, response: Promise<unknown>): Promise<void> {
     const earlierCalls = this.calls.length;
     await Promise.race([response, this.#clock.sleep(RESPONSE_MS)]);
+    const { promise: saved, resolve } = Promise.withResolvers<void>();
+    this.#settling = { saved, isInterrupted: false };
+    try {
+      await this.#settle(step, earlierCalls);
+    } finally {
+      this.#settling = null;
+      resolve();
+    }
+  }
+
+  async #settle(step: Step, earlierCalls: number): Promise<void> {
     if (!this.#isRoutine(step.name)) await this.#untilQuiet();
     const [all] = await Promise.all([this.#stores.changes(), this.#gates.catchUp()]);
     const changes = all.filter(({ before, after }) => (after ?? before)?.['expires'] !== true);

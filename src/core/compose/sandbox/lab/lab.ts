@@ -112,6 +112,7 @@ async function sendAgain(trial: Trial, write: number): Promise<Response> {
   const sender: Sender = {
     send: async () => {
       await trial.revive();
+      await bench.gates.catchUp();
       earlier = log.seen.length;
       return trial.send(write);
     },

@@ -39,11 +39,12 @@ export class Postponement {
     ];
     if (ms - shortMs < SAVING_MS_MIN || !isInterruption(experiment) || usesBroker(normal)) return null;
     const canRestart = this.#bench.services.nodesOf(from).length > 0 && !this.#slowStarters.has(from);
-    return (canRestart || !mayRetryInMemory(experiment)) && this.#queue.isOvertaken(rankOf(draft)) ? shortMs : null;
+    if (!canRestart && mayRetryInMemory(experiment)) return null;
+    return this.#queue.isOvertaken({ rank: rankOf(draft), ms }) ? shortMs : null;
   }
 
   /** Resolves when it is the experiment's turn again. `settle` waits until the application works. */
-  async awaitTurn(draft: Draft, settle: () => Promise<void>): Promise<void> {
+  async awaitTurn(draft: Draft, ms: number, settle: () => Promise<void>): Promise<void> {
     const [{ services, clock }, { from = '' } = {}] = [this.#bench, draft.experiment.action?.point];
     if (mayRetryInMemory(draft.experiment)) {
       const startMs = clock.now();
@@ -51,6 +52,6 @@ export class Postponement {
       await services.awaitRunning().then(settle);
       if (clock.now() - startMs > RESTART_MS_MAX) this.#slowStarters.add(from);
     }
-    await this.#queue.yield(rankOf(draft));
+    await this.#queue.yield({ rank: rankOf(draft), ms });
   }
 }

@@ -17,17 +17,24 @@ export type Order = {
   tierOf(task: Task): number;
 };
 
-/** `waitRank` is set while it needs a long wait. `grant` gives it the turn. */
-type Entry = { task: Task; position: number; waitRank?: number | undefined; grant?(turn: Promise<void>): void };
+/** Among long waits, the one with the lowest rank goes first. */
+export type LongWait = { rank: number; ms: number };
+
+/** `wait` is set while it needs a long wait. `grant` gives it the turn. */
+type Entry = { task: Task; position: number; wait?: LongWait | undefined; grant?(turn: Promise<void>): void };
 
 /** A write may take this long, or this many times as long as the median one, before the others go first. */
 const [SHARE_MS_MIN, SHARE_FACTOR] = [60_000, 5];
+/** The first long wait begins early if it would then end this long before the run is stopped. That leaves time to confirm it. */
+const [SPARE_MS_MIN, SPARE_MS_MAX] = [5_000, 30_000];
+
+type Schedule = Order & { stopsAtMs: number };
 
 export class ExperimentQueue {
   /** The writes that have exceeded their share of the time. */
   readonly slow = new Set<number>();
   readonly #clock: Clock;
-  readonly #order: Order;
+  readonly #order: Schedule;
   readonly #onTurn: (task: Task) => Promise<void>;
   readonly #waiting = new Set<Entry>();
   readonly #spentMs = new Map<number, number>();
@@ -36,7 +43,7 @@ export class ExperimentQueue {
   #count = 0;
 
   /** `onTurn` runs whenever a task begins, or continues after another. */
-  constructor(clock: Clock, order: Order, onTurn: (task: Task) => Promise<void>) {
+  constructor(clock: Clock, order: Schedule, onTurn: (task: Task) => Promise<void>) {
     [this.#clock, this.#order, this.#onTurn] = [clock, order, onTurn];
   }
 
@@ -52,18 +59,18 @@ export class ExperimentQueue {
   }
 
   /** Whether the running task would be interrupted by `yield`. */
-  isOvertaken(waitRank?: number): boolean {
-    const entry = this.#running && { ...this.#running.entry, waitRank };
-    return entry !== null && this.#firstOf([entry, ...this.#waiting]) !== entry;
+  isOvertaken(wait?: LongWait): boolean {
+    const entry = this.#running && { ...this.#running.entry, wait };
+    return entry !== null && this.#nextOf([entry, ...this.#waiting]) !== entry;
   }
 
-  /** Lets earlier tasks run first. With a `waitRank`, those are all that need no long wait, and then those with a lower rank. */
-  async yield(waitRank?: number): Promise<void> {
+  /** Lets earlier tasks run first. With a `wait`, those are all that need no long wait, and then those with a lower rank. */
+  async yield(wait?: LongWait): Promise<void> {
     const entry = this.#running?.entry;
     if (entry === undefined) return;
     this.#charge();
-    const isOvertaken = this.isOvertaken(waitRank);
-    entry.waitRank = waitRank;
+    const isOvertaken = this.isOvertaken(wait);
+    entry.wait = wait;
     if (!isOvertaken) return;
     this.#release();
     await this.#awaitTurn(entry);
@@ -89,7 +96,7 @@ export class ExperimentQueue {
     this.#isChoosing = true;
     const pause = this.#clock.sleep(0);
     const grantNext = (): void => {
-      const entry = this.#firstOf(this.#waiting);
+      const entry = this.#nextOf([...this.#waiting]);
       this.#isChoosing = false;
       if (entry === undefined) return;
       this.#waiting.delete(entry);
@@ -103,7 +110,7 @@ export class ExperimentQueue {
     if (this.#running === null) return;
     const [{ entry, sinceMs }, nowMs] = [this.#running, this.#clock.now()];
     this.#running.sinceMs = nowMs;
-    if (entry.waitRank !== undefined) return;
+    if (entry.wait !== undefined) return;
     const spentMs = (this.#spentMs.get(entry.task.write) ?? 0) + nowMs - sinceMs;
     const all = [...this.#spentMs.set(entry.task.write, spentMs).values()].toSorted((a, b) => a - b);
     const medianMs = all.length > 1 ? (all[Math.floor((all.length - 1) / 2)] ?? 0) : 0;
@@ -111,15 +118,21 @@ export class ExperimentQueue {
     else this.slow.delete(entry.task.write);
   }
 
-  #keysOf({ task, position, waitRank = -1 }: Entry): number[] {
+  #keysOf({ task, position, wait }: Entry): number[] {
     const { write, fault } = task;
     const isSlow = fault !== undefined && this.slow.has(write);
-    const isLong = waitRank >= 0;
+    const isLong = wait !== undefined;
     const tiers = [this.#order.tierOf(task), Number(isLong), Number(isSlow && !isLong)];
-    return [...tiers, waitRank, ROUNDS.indexOf(this.#order.roundOf(task)), this.#order.rankOf(write), position];
+    return [...tiers, wait?.rank ?? 0, ROUNDS.indexOf(this.#order.roundOf(task)), this.#order.rankOf(write), position];
   }
 
-  #firstOf(entries: Iterable<Entry>): Entry | undefined {
+  #nextOf(entries: readonly Entry[]): Entry | undefined {
+    const suspect = this.#firstOf(entries.filter(({ wait }) => wait));
+    const spareMs = this.#order.stopsAtMs - this.#clock.now() - (suspect?.wait?.ms ?? 0);
+    return (spareMs > SPARE_MS_MIN && spareMs < SPARE_MS_MAX && suspect) || this.#firstOf(entries);
+  }
+
+  #firstOf(entries: readonly Entry[]): Entry | undefined {
     let first: { entry: Entry; keys: number[] } | undefined;
     for (const entry of entries) {
       const keys = this.#keysOf(entry);

@@ -13,13 +13,7 @@ import {
   referenceMs,
 } from '../../resilience/experiments/waiting/patience.ts';
 import { SETTLE_MS } from '../../resilience/experiments/model/times.ts';
-import {
-  comparesReads,
-  endsCaller,
-  endsProcess,
-  isInterruption,
-  isRace,
-} from '../../resilience/experiments/model/plans.ts';
+import { endsCaller, endsProcess, isInterruption, isRace } from '../../resilience/experiments/model/plans.ts';
 import { lagMsOf } from '../../resilience/experiments/cases/replicas.ts';
 import { queuesJob } from '../../resilience/experiments/noise/queue-entries.ts';
 import { addsCause, checkOf, isConfirmed, repeatsCut } from '../../resilience/experiments/judge/confirmation.ts';
@@ -335,7 +329,7 @@ export class Tester {
     });
     if (last.draft && last.shortMs === null) this.#waits.noteEnd(last.draft, last.ms);
     if (!last.draft || last.shortMs === null) return experiment;
-    await this.#postponement.awaitTurn(last.draft, () => this.settle());
+    await this.#postponement.awaitTurn(last.draft, last.ms, () => this.settle());
     return this.#run(plan, wait, false);
   }
 

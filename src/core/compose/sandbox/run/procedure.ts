@@ -4,8 +4,10 @@ import { outagesOf } from '../../resilience/experiments/cases/outage-points.ts';
 import { isOwnCheck, whyNotOwn } from '../../resilience/experiments/model/shards.ts';
 import { requestsOf } from '../../resilience/experiments/report/conditions.ts';
 import { runNotesOf } from '../../resilience/experiments/report/run-notes.ts';
+import { jobsMs } from '../../resilience/experiments/waiting/patience.ts';
 import { message } from '../../resilience/message.ts';
 import { concernsOneWrite, OUTAGES, type WriteFault } from '../../resilience/recording/experiment-events.ts';
+import { untilQuiet } from '../lab/bench.ts';
 import { ExperimentQueue, type Task } from '../lab/queue.ts';
 import { Tester, type Context } from '../lab/tester.ts';
 import { InterruptionChecks, type Schedule } from './interruption-checks.ts';
@@ -17,6 +19,8 @@ import type { Covered } from '../../resilience/experiments/model/write-row.ts';
 /** A write that has been learned. `begun` resolves when the checks of its first round have ended. */
 type Learned = { checks: InterruptionChecks; begun: Promise<unknown> };
 
+type Limits = { covered?: Covered | undefined; stopsAtMs?: number | undefined };
+
 export class Procedure {
   readonly #context: Context;
   readonly #order: WriteOrder;
@@ -27,9 +31,11 @@ export class Procedure {
   /** The task that had the last turn. */
   #previous: Task | undefined;
 
-  constructor(context: Context, covered: Covered | undefined) {
+  constructor(context: Context, { covered, stopsAtMs = Infinity }: Limits) {
     [this.#context, this.#order] = [context, orderOf(context.bench, context.experiments.setting.faults, covered)];
-    this.#queue = new ExperimentQueue(context.bench.clock, this.#order, (task) => this.#beginTurn(task));
+    this.#queue = new ExperimentQueue(context.bench.clock, { ...this.#order, stopsAtMs }, (task) =>
+      this.#beginTurn(task),
+    );
     this.#tester = new Tester(context, this.#queue);
     [this.#learning, this.#races] = [new Learning(context, this.#tester), new RaceChecks(context, this.#tester)];
   }
@@ -133,6 +139,9 @@ export class Procedure {
     const { write, fault } = task;
     if (write === this.#previous?.write && fault === this.#previous.fault) return;
     await this.#settle();
+    // A job's last bookkeeping would otherwise show among the changes of another write.
+    if (this.#previous && write !== this.#previous.write)
+      await untilQuiet(this.#context.bench, 0, jobsMs(this.#context.experiments.normalOf(this.#previous.write)) / 2);
     this.#previous = task;
     if (fault === undefined) return;
     await this.#learning.replicas.stopSurplus();

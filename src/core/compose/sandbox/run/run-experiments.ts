@@ -41,6 +41,8 @@ export type Run = Pick<Context, 'onCheck' | 'onFault'> & {
   expected?: readonly string[] | undefined;
   arrivalMs?: number | undefined;
   covered?: Covered | undefined;
+  /** When `signal` will abort, if that is known. */
+  stopsAtMs?: number | undefined;
   /** Whether tests under traffic follow, which choose among all writes. */
   hasTraffic?: boolean;
   notes?: readonly ResilienceMessage[] | undefined;
@@ -88,7 +90,7 @@ export async function runExperiments({ journey, ...host }: Site, learned: Learne
   const { experiments } = run.assessment;
   try {
     if (experiments)
-      await new Procedure({ bench, experiments, arrivalMs, record, onCheck, onFault }, run.covered).run(
+      await new Procedure({ bench, experiments, arrivalMs, record, onCheck, onFault }, run).run(
         run.hasTraffic === true,
       );
   } catch (error) {

@@ -11,8 +11,9 @@ import type { Application } from './world.testing.ts';
 
 test('a GET that adds a record is tested, and one that only counts itself is not', async () => {
   const chat: Application = {
-    tables: { rooms: [], pages: [{ id: 1, views: 0 }] },
+    tables: { visitors: [], rooms: [], pages: [{ id: 1, views: 0 }] },
     routes: {
+      'POST /visitor': ({ sql }) => sql.insert('visitors', { name: 'Ada' }).then(() => 200),
       async 'GET /room'({ sql }) {
         if ((await sql.select('rooms')).length === 0) await sql.insert('rooms', { status: 'open' });
       },
@@ -22,6 +23,7 @@ test('a GET that adds a record is tested, and one that only counts itself is not
   };
   const { report } = await simulate(chat, { faults: ['twice'] });
   expect(statesOf(report)).toEqual({
+    'POST /visitor': { twice: 'fine' },
     'GET /room': { twice: 'weak' },
     'GET /page': {},
     'POST /close': { twice: 'fine' },

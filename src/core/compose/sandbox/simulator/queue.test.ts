@@ -95,9 +95,17 @@ describe('long waits', () => {
   });
 
   test('leave a suspicion, and no verdict, in a run that is stopped before them', async () => {
-    const { report } = await simulate(beside(forgetful), { limitMs: 90_000 });
+    const { report } = await simulate(beside(forgetful), { limitMs: 90_000, stopsAtMs: undefined });
     expect([statesOf(report)[ROUTE]?.['kill'], findingsOf(report)]).toEqual(['unclear', []]);
     expect(reportText(report, { width: 300 })).toMatch(/\? POST web:80\/checkout, kill: .* is missing .*not confirmed/);
+  });
+
+  test('begin in time to end within a limit', async () => {
+    const slow = Object.fromEntries(NAMES.map((name) => [`POST /${name}`, adding([name], 2_000)]));
+    const application = { ...beside(forgetful), routes: { ...forgetful.routes, ...slow } };
+    const findingsAt = async (options: Options) =>
+      findingsOf((await simulate(application, { limitMs: 160_000, ...options })).report).length;
+    expect([await findingsAt({ stopsAtMs: undefined }), await findingsAt({})]).toEqual([0, 1]);
   });
 
   test.each([

@@ -50,6 +50,7 @@ export function simulate(
     const journey = new Journey({ stores, clock }, gates, await stores.save(), () => undefined);
     await gates.refresh();
     await runSmokeTest(world, Object.keys(application.routes), journey);
+    const stopsAtMs = clock.now() + (limitMs ?? Infinity);
     if (limitMs !== undefined) clock.after(limitMs, () => stop.abort());
     const reads = Object.keys(application.routes).flatMap((route) => route.match(/(?<=^GET ).*/) ?? []);
     const writes = writesOf(
@@ -61,7 +62,14 @@ export function simulate(
     await runExperiments(
       { ...host, gates, journey },
       { writes, rivals: [], callbacks: [] },
-      { faults: ['cut', 'twice', 'kill'], signal: stop.signal, values: new Values(), ...observer, ...options },
+      {
+        faults: ['cut', 'twice', 'kill'],
+        signal: stop.signal,
+        stopsAtMs,
+        values: new Values(),
+        ...observer,
+        ...options,
+      },
     );
     record({ type: 'ended', atMs: clock.now(), end: stop.signal.aborted ? 'stopped' : 'complete', leftWorking: null });
     return { report: assessment.report(clock.now()), events };

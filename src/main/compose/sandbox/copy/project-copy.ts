@@ -26,8 +26,8 @@ import { checkNotCopied, restoreOriginal } from './restore.ts';
 import type { Survey } from './survey.ts';
 import { addedVolumesOf, createOverlays } from './added-volumes.ts';
 import { keepExecs } from './execs.ts';
-import { fileRootsOf, type SharedRoot } from '#core/compose/sandbox/copy/file-roots.ts';
-import { hostMountOf } from '#core/compose/sandbox/copy/host-app.ts';
+import { fileRootsOf, searchedRootsOf, type SharedRoot } from '#core/compose/sandbox/copy/file-roots.ts';
+import { hostMountOf, uppersOf } from '#core/compose/sandbox/copy/host-app.ts';
 
 export type CopyContext = {
   target: CopyEngine;
@@ -189,7 +189,13 @@ export class ProjectCopy {
           }),
         );
       });
-    const { roots, mounts } = fileRootsOf(all, mirrors ? this.#volumes : []);
+    const commands = services.filter(({ hostFolder }) => hostFolder !== undefined);
+    const app = { hostFolder: commands[0]?.hostFolder ?? '', services: commands.map(({ name }) => name) };
+    const parts = [
+      fileRootsOf(all, mirrors ? this.#volumes : []),
+      searchedRootsOf(host ? uppersOf(this.name, host) : [], app),
+    ];
+    const [roots, mounts] = [parts.flatMap((part) => part.roots), parts.flatMap((part) => part.mounts)];
     return roots.length === 0 ? null : { roots, process: await target.fileClient(mounts, this.#parts.labels) };
   }
 

@@ -12,13 +12,10 @@ import { amountsMovedAgain } from '../cases/second-transitions.ts';
 
 /** What Orrery could not see of the write, such as tables whose rows differ between its plain repeats, or calls under TLS. */
 export function gapsOf(experiments: Experiments, write: number): ResilienceMessage[] {
-  const { calls, repeats, unsteady, jobTables, setting } = experiments.normalOf(write);
+  const { calls, unsteady, jobTables, setting } = experiments.normalOf(write);
   const written = calls.filter(isWrite);
   const names = {
     uncompared: written.map(placeUsedBy).filter((place) => unsteady.has(place) && !jobTables.has(place)),
-    'stopped-queue': repeats
-      .flatMap(({ changes }) => changes.map(placeOf))
-      .filter((place) => experiments.stoppedQueues.has(place)),
     encrypted: written.filter(({ to, command }) => setting.stores.includes(to) && command === null).map(edgeText),
   };
   const gaps = Object.entries(names).map(
@@ -60,6 +57,13 @@ function orderedDeliveryOf(experiments: Experiments, write: number): ResilienceM
   return isUndoing ? [message('resilience.write.ordered', { request: requestOf(experiments, write) })] : [];
 }
 
+/** The request's own steps have their verdict, so that a fix of those can be confirmed. */
+function untestedJobOf(experiments: Experiments, write: number): ResilienceMessage[] {
+  const places = experiments.normalOf(write).repeats.flatMap(({ changes }) => changes.map(placeOf));
+  const names = listOf(places.filter((place) => experiments.stoppedQueues.has(place)));
+  return names ? [message('resilience.write.stopped-queue', { names })] : [];
+}
+
 const ASSUMPTIONS: Partial<Record<WriteFault, typeof ignoredStatusOf>> = {
   cut: ignoredStatusOf,
   twice: unguardedTransitionOf,
@@ -67,5 +71,7 @@ const ASSUMPTIONS: Partial<Record<WriteFault, typeof ignoredStatusOf>> = {
 };
 
 /** What is damage only if something can happen that Orrery cannot know. */
-export const assumptionsOf = (experiments: Experiments, write: number, fault: WriteFault): ResilienceMessage[] =>
-  ASSUMPTIONS[fault]?.(experiments, write) ?? [];
+export const assumptionsOf = (experiments: Experiments, write: number, fault: WriteFault): ResilienceMessage[] => [
+  ...(ASSUMPTIONS[fault]?.(experiments, write) ?? []),
+  ...untestedJobOf(experiments, write),
+];
