@@ -56,7 +56,7 @@ export async function namedWrites(
   const writes: LearnedWrite[] = [];
   const named = readRequestsOf(requests, nodes);
   const history = new Map<Noted, Pick<Step, 'state' | 'appended' | 'changed'>>();
-  for (const [index, { spec, target, label }] of named.filter((one) => isWrite(one.spec)).entries()) {
+  for (const [index, { spec, target, label }] of named.filter((request) => isWrite(request.spec)).entries()) {
     const number = index + 1;
     const request = new ProjectRequest(withMark(spec, markOf('zqsand', number)), target, nodes);
     const { response, ...step } = await journey.run(JSON.stringify(request.spec), () =>
@@ -77,14 +77,14 @@ export async function namedWrites(
     writes.push({
       ...step,
       ...(noted && { named: { noted, history } }),
-      label: [...learned, ...writes].some((one) => one.label === label) ? `${label} (${number})` : label,
+      label: [...learned, ...writes].some((write) => write.label === label) ? `${label} (${number})` : label,
       original: isServed ? { request, response } : null,
       template: null,
       *freshCopies() {
         const prepare = async (mark: string) => ({ request: new ProjectRequest(withMark(spec, mark), target, nodes) });
         if (isMarked(spec)) yield { state: step.state, steps: [], prepare };
       },
-      reads: () => named.filter((one) => !isWrite(one.spec)),
+      reads: () => named.filter((namedRequest) => !isWrite(namedRequest.spec)),
       patterns,
       hasIdentity: Object.keys(spec.headers).some((name) => /idempotency/i.test(name)),
       reason:

@@ -33,21 +33,21 @@ function combineProgress(
   all: readonly (ResilienceProgress | undefined)[],
   shown: ResilienceProgress,
 ): ResilienceProgress {
-  const [first, ...others] = all.map((one) => one?.report);
+  const [first, ...rest] = all.map((progress) => progress?.report);
   const report =
     first &&
     combineParts(
       first,
-      others.flatMap((one) => one ?? []),
+      rest.flatMap((copyReport) => copyReport ?? []),
     );
-  const valuesOf = (name: 'done' | 'of' | 'leftMs'): number[] => all.map((one) => one?.[name] ?? 0);
+  const valuesOf = (name: 'done' | 'of' | 'leftMs'): number[] => all.map((progress) => progress?.[name] ?? 0);
   const { report: _, ...step } = shown;
   return {
     ...step,
-    done: valuesOf('done').reduce((sum, one) => sum + one),
-    of: valuesOf('of').reduce((sum, one) => sum + one),
+    done: valuesOf('done').reduce((sum, count) => sum + count),
+    of: valuesOf('of').reduce((sum, count) => sum + count),
     leftMs: Math.max(...valuesOf('leftMs')),
-    warnings: all.flatMap((one) => one?.warnings ?? []),
+    warnings: all.flatMap((progress) => progress?.warnings ?? []),
     // The copy that tests such a write has not reported yet.
     ...(report && { report: { ...report, writes: (report.writes ?? []).filter((row) => !isElsewhere(row)) } }),
   };
@@ -55,7 +55,7 @@ function combineProgress(
 
 /** Adds the others' results to the report and the recording. What a copy had found before it failed stands. */
 function withParts(
-  own: ResilienceReport,
+  firstReport: ResilienceReport,
   states: readonly (ResilienceState | null)[],
   { onEvents }: SandboxOptions,
 ): ResilienceReport {
@@ -69,8 +69,11 @@ function withParts(
     if (recording) onEvents?.(readRecording(readFileSync(recording), recording));
     return { ...report, end: report.end ?? 'stopped' };
   });
-  const isCutShort = parts.length < states.length && own.end === 'complete';
-  return combineParts({ ...own, ...(isCutShort && { end: 'stopped' }), notes: [...own.notes, ...notes] }, parts);
+  const isCutShort = parts.length < states.length && firstReport.end === 'complete';
+  return combineParts(
+    { ...firstReport, ...(isCutShort && { end: 'stopped' }), notes: [...firstReport.notes, ...notes] },
+    parts,
+  );
 }
 
 /** The runs of the others must have been started. They are stopped if `runOwn` fails. */
@@ -86,11 +89,16 @@ export async function withOtherCopies(
   let hasEnded = false;
   const publish = (index: number, progress: ResilienceProgress): void => {
     latest[index] = progress;
-    const own = latest[0];
+    const firstProgress = latest[0];
     // A first copy without writes has no step of its own until its traffic begins.
-    options.onProgress(combineProgress(latest, own && !hasEnded && (own.trial || index === 0) ? own : progress));
+    options.onProgress(
+      combineProgress(
+        latest,
+        firstProgress && !hasEnded && (firstProgress.trial || index === 0) ? firstProgress : progress,
+      ),
+    );
   };
-  const others = Promise.all(
+  const otherReports = Promise.all(
     homes.map((home, index) =>
       withPanel(home, (client) =>
         follow(client, signal, ({ progress, run }) => {
@@ -101,12 +109,12 @@ export async function withOtherCopies(
     ),
   );
   try {
-    const own = await runOwn({ ...options, onProgress: (progress) => publish(0, progress) });
+    const firstReport = await runOwn({ ...options, onProgress: (progress) => publish(0, progress) });
     hasEnded = true;
-    latest[0] &&= { ...latest[0], leftMs: 0, report: own };
-    return withParts(own, await others, options);
+    latest[0] &&= { ...latest[0], leftMs: 0, report: firstReport };
+    return withParts(firstReport, await otherReports, options);
   } finally {
     failed.abort();
-    await others;
+    await otherReports;
   }
 }

@@ -33,7 +33,7 @@ export async function chooseTraffic(
     if (tried.has(label) || (chosen > 0 && [...reach].every((connection) => reached.has(connection)))) continue;
     tried.add(label);
     const { requests } = await client.call('learning.choose', { label, isChosen: true, steps, rate }, { signal });
-    if (!requests.some((one) => one.label === label && one.isChosen)) continue;
+    if (!requests.some((request) => request.label === label && request.isChosen)) continue;
     chosen += 1;
     for (const connection of reach) reached.add(connection);
   }

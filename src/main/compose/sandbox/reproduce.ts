@@ -55,7 +55,10 @@ function runShell(script: string, env: NodeJS.ProcessEnv, signal: AbortSignal) {
 }
 
 function settleMsOf({ all }: Experiments): number {
-  const lateMs = all.reduce((longest, one) => (one.action ? longest : Math.max(longest, one.lateMs)), 0);
+  const lateMs = all.reduce(
+    (longest, experiment) => (experiment.action ? longest : Math.max(longest, experiment.lateMs)),
+    0,
+  );
   return Math.min(SETTLE_MS_MAX, SETTLE_MS_MIN + Math.ceil(lateMs / 100) * 100);
 }
 
@@ -83,7 +86,7 @@ function* draftsOf(
   const { history, noted } = start;
   const apart = (steps: Steps): Steps[] =>
     subject.isApart && sent[0] ? withOtherRecords(history, steps, sent[0]) : [];
-  for (const steps of [...stepsFor(history, noted, sent)].flatMap((one) => [...apart(one), one])) {
+  for (const steps of [...stepsFor(history, noted, sent)].flatMap((variant) => [...apart(variant), variant])) {
     const all = [...steps.setup, ...sent];
     const requests = new Requests(history, steps, sent);
     const setting = {
@@ -94,10 +97,10 @@ function* draftsOf(
     };
     const secrets = requests.secrets.map(({ name, value }) => [name, value] as const);
     const PGPASSWORD = site.stores.accessOf(subject.store)?.password;
-    const own = Object.fromEntries([...secrets, ...urlsOf(all, site.nodes, 'host')]);
+    const variables = Object.fromEntries([...secrets, ...urlsOf(all, site.nodes, 'host')]);
     yield {
       script: scriptOf(subject, requests, setting),
-      env: { ...site.env, ...own, PGPASSWORD, FAULT: '', SETTLE: '' },
+      env: { ...site.env, ...variables, PGPASSWORD, FAULT: '', SETTLE: '' },
     };
   }
 }
@@ -116,7 +119,7 @@ async function psqlOf(store: string, { stores, env, signal }: Site): Promise<str
 export async function reproduce(key: string, findings: Findings, site: Site): Promise<Reproduction> {
   const { stores, signal } = site;
   const all = writeFindingsOf(findings.rows);
-  const finding = all.find((one) => one.key === key);
+  const finding = all.find((candidate) => candidate.key === key);
   if (finding === undefined) return { reason: message('resilience.script.not-run') };
   const weaknesses = groupedByCause(findings.rows)[all.indexOf(finding)]?.map(({ own }) => own) ?? [];
   const names = stores.stores.flatMap(({ name, system }) => (system === 'postgres' ? name : []));

@@ -132,7 +132,7 @@ export class SandboxService {
    * machine, and as `runResilience` does.
    */
   run(options: SandboxOptions): Promise<ResilienceReport> {
-    return withOtherCopies(options, (own) => this.#run(own));
+    return withOtherCopies(options, (copyOptions) => this.#run(copyOptions));
   }
 
   async #run(given: SandboxOptions): Promise<ResilienceReport> {
@@ -207,12 +207,14 @@ export class SandboxService {
     await journey.end();
     await stores.files.call('settle', {});
     const services = new ContainerServices({ session, gates, client, signal });
-    const storingReads = requests.flatMap((one) => (one.isWrite && one.label.startsWith('GET ') ? one.label : []));
+    const storingReads = requests.flatMap((request) =>
+      request.isWrite && request.label.startsWith('GET ') ? request.label : [],
+    );
     const choice = { only: sandbox.writes, skipped: sandbox.skipped ?? [], isNamed };
     const learned = writesOf(journey, choice, storingReads);
     const writes = [...learned, ...(await namedWrites(options, choice, journey, learned))];
     const lastState = await journey.end();
-    const isNew = ({ label }: LearnedWrite): boolean => writes.every((one) => one.label !== label);
+    const isNew = ({ label }: LearnedWrite): boolean => writes.every((write) => write.label !== label);
     const rivals = possibleRivalsIn(journey, choice).filter(isNew);
     const callbacks = possibleCallbacksIn(journey, choice).filter(isNew);
     const unmatched = [...choice.only, ...choice.skipped].filter(

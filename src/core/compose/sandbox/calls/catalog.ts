@@ -18,10 +18,11 @@ const bareOf = (name: string): string => plain(name).split('.').at(-1) ?? '';
 
 /** Zero if it is another table. Of several tenants' tables, the search path leads to the one that has changed. */
 function likeness({ table, hasChanged }: Entry, spelled: string): number {
-  const [own, other] = [plain(table), plain(spelled)];
-  if (own === other && other.includes('.')) return 8;
-  if (own !== other && !own.endsWith(`.${other}`) && !other.endsWith(`.${own}`)) return 0;
-  return 1 + 4 * Number(hasChanged) + Number(own === other) + Number(table === spelled);
+  const [listedName, spelledName] = [plain(table), plain(spelled)];
+  if (listedName === spelledName && spelledName.includes('.')) return 8;
+  if (listedName !== spelledName && !listedName.endsWith(`.${spelledName}`) && !spelledName.endsWith(`.${listedName}`))
+    return 0;
+  return 1 + 4 * Number(hasChanged) + Number(listedName === spelledName) + Number(table === spelled);
 }
 
 export class Catalog {

@@ -21,7 +21,7 @@ export class Poolers {
 
   /** Undefined also for a proxy that chooses among several servers. */
   storeBehind(service: string): string | undefined {
-    const [only = '', ...others] = this.#upstreams.get(service) ?? [];
-    return others.length === 0 && this.#stores.includes(only) ? only : undefined;
+    const [only = '', ...rest] = this.#upstreams.get(service) ?? [];
+    return rest.length === 0 && this.#stores.includes(only) ? only : undefined;
   }
 }

@@ -19,8 +19,8 @@ export class Replication {
   }
 
   /** Whether both are members of one store, so that their traffic is no call of the application. */
-  connects(one: string | null, other: string): boolean {
-    return this.#members.some((nodes) => one !== null && nodes.includes(one) && nodes.includes(other));
+  connects(caller: string | null, callee: string): boolean {
+    return this.#members.some((nodes) => caller !== null && nodes.includes(caller) && nodes.includes(callee));
   }
 
   /** Runs `work` while the replicas of the store that `service` belongs to get its data late. */
@@ -28,7 +28,7 @@ export class Replication {
     const nodes = this.#members.find((all) => all.some((node) => this.#network.serviceOf(node) === service)) ?? [];
     const links = nodes
       .slice(1)
-      .map((node): Link => ({ node, direction: 'in', peers: nodes.filter((other) => other !== node) }));
+      .map((node): Link => ({ node, direction: 'in', peers: nodes.filter((peer) => peer !== node) }));
     return this.#network.delay(links, delayMs, work);
   }
 }

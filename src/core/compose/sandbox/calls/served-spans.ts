@@ -25,7 +25,7 @@ export class ServedSpans {
     const serving = [...this.#spans.values()].findLast(
       ({ service, fromMs, toMs }) => services.includes(service) && fromMs <= atMs && atMs <= toMs,
     );
-    const from = serving?.service ?? services.find((one) => !this.#servers.has(one)) ?? services[0] ?? '';
+    const from = serving?.service ?? services.find((service) => !this.#servers.has(service)) ?? services[0] ?? '';
     return { from, isJob: serving === undefined };
   }
 }

@@ -43,7 +43,9 @@ export function possibleCallbacksIn(
     };
   });
   return all
-    .filter((one) => all.find(({ label }) => label === one.label) === one && one.lateMs <= LATE_MS_MAX)
+    .filter(
+      (callback) => all.find(({ label }) => label === callback.label) === callback && callback.lateMs <= LATE_MS_MAX,
+    )
     .slice(0, CALLBACKS_MAX);
 }
 

@@ -92,8 +92,8 @@ export function clientOf({ bench: { writes } }: Context, write: number, ...copie
  */
 export function sharingClientsOf(context: Context, write: number): Client[] {
   const { writes } = context.bench;
-  const [own, learned] = [writes.freshCopyOf(write), writes.learned[write]];
-  if (own || !learned) return own?.steps.length === 0 ? [clientOf(context, write, own)] : [];
+  const [freshCopy, learned] = [writes.freshCopyOf(write), writes.learned[write]];
+  if (freshCopy || !learned) return freshCopy?.steps.length === 0 ? [clientOf(context, write, freshCopy)] : [];
   const { template } = learned;
   const suppliers = suppliersOf(context, write);
   const limited = suppliers.filter((step) => limitsIn(context, write, step).length > 0);
@@ -113,10 +113,10 @@ export function cartClientOf(context: Context, write: number): Client | null {
   const { template } = writes.learned[write] ?? {};
   const isShared = ({ noted }: Step): boolean => addsTo(context, write, noted, stocksOf(context, write));
   const carts = template ? ownCartsOf(template.history, template, isShared) : [];
-  const own = writes.freshCopyOf(write);
+  const freshCopy = writes.freshCopyOf(write);
   // A fresh copy starts before its steps, where the name is still free. The fewer they are, the more two clients share.
-  const isShorter = own?.steps.length && own.steps.length < (carts[0]?.steps.length ?? 0);
-  const copies = own ? [(!isShorter && carts[0]) || own] : carts;
+  const isShorter = freshCopy?.steps.length && freshCopy.steps.length < (carts[0]?.steps.length ?? 0);
+  const copies = freshCopy ? [(!isShorter && carts[0]) || freshCopy] : carts;
   return copies[0]?.steps.length ? clientOf(context, write, ...copies) : null;
 }
 
@@ -179,8 +179,8 @@ export function usersOf(context: Context, write: number, cart: Client | null): O
 /** A cart in the session is the same one for all of its requests, so another cart needs another session. */
 export function sessionClientsOf(context: Context, write: number): Client[] {
   const { writes } = context.bench;
-  const [{ template } = {}, own] = [writes.learned[write], writes.freshCopyOf(write)];
-  const steps = own ? (own.sharesSession ? own.steps : []) : stepsInto(context, write);
+  const [{ template } = {}, freshCopy] = [writes.learned[write], writes.freshCopyOf(write)];
+  const steps = freshCopy ? (freshCopy.sharesSession ? freshCopy.steps : []) : stepsInto(context, write);
   const copy = template && steps.length > 0 && inNewSession(template.history, template, steps);
   return copy ? [clientOf(context, write, copy)] : [];
 }
@@ -188,8 +188,10 @@ export function sessionClientsOf(context: Context, write: number): Client[] {
 /** The time in which the jobs end that the steps of these clients start. */
 export function stepJobsMs({ bench, experiments }: Context, clients: Client[]): number {
   const steps = new Set(clients.flatMap(({ copy }) => copy?.steps ?? []));
-  const sent = bench.writes.learned.flatMap(({ template }, one) => (template && steps.has(template.noted) ? one : []));
-  return Math.max(0, ...sent.map((one) => jobsMs(experiments.normalOf(one))));
+  const sent = bench.writes.learned.flatMap(({ template }, index) =>
+    template && steps.has(template.noted) ? index : [],
+  );
+  return Math.max(0, ...sent.map((sentWrite) => jobsMs(experiments.normalOf(sentWrite))));
 }
 
 /** Saves the state once the jobs of the steps have ended. One that is pending in a state would race with every experiment. */

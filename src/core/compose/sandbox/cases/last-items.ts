@@ -133,7 +133,7 @@ export async function* underLoweredLimits(
   const tried = new Set<string>();
   for (const { client, repeats, pair: known } of searches.toReversed()) {
     const limits = (repeats ? await findLimits(context, write, repeats) : []).filter(
-      (one) => !tried.has(JSON.stringify(one)),
+      (limit) => !tried.has(JSON.stringify(limit)),
     );
     const start = { client, state: context.bench.writes.stateOf(write), isLast: false };
     const pair = limits.length > 0 && (known ?? (await twoClients(context, write, start, 'last-item')));

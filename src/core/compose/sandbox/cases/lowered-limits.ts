@@ -59,9 +59,9 @@ async function lower(
     let fitting = 0;
     if (state !== null) {
       const write = inState(context, pair[0], state, { lowered, setup: 'last-item' });
-      const other = inState(context, pair[1], state);
-      fitting = fittingIn(experiments.normalOf(write), await tester.refer({ write, sent: [other, write] }));
-      if (fitting === 1) return [write, other];
+      const second = inState(context, pair[1], state);
+      fitting = fittingIn(experiments.normalOf(write), await tester.refer({ write, sent: [second, write] }));
+      if (fitting === 1) return [write, second];
     }
     if (fitting === 0) obstacle = state === null ? 'fixed' : 'refusing';
     cap = caps.next(fitting);

@@ -35,7 +35,9 @@ export function stopsDuplicate({ experiments }: Context, inTurn: Experiment): bo
   const more = differencesOf(normal.effect, normal.compared(inTurn.changes)).filter(({ type }) => type === 'extra');
   return normal.effect.some(
     ({ op, store, table }) =>
-      op === 'insert' && !normal.setting.keyStores.includes(store) && !more.some((one) => one.table === table),
+      op === 'insert' &&
+      !normal.setting.keyStores.includes(store) &&
+      !more.some((difference) => difference.table === table),
   );
 }
 

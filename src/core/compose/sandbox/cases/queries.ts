@@ -38,12 +38,12 @@ async function isQuery(bench: Bench, state: number, captured: Captured): Promise
 export async function findQueries(bench: Bench, steps: readonly Step[]): Promise<Set<Captured>> {
   const queries = new Set<Captured>();
   const equal = Map.groupBy(possibleQueriesIn(steps), ({ captured }) => captured && contentOf(captured));
-  for (const same of [...equal.values()].slice(0, TRIED_MAX)) {
+  for (const group of [...equal.values()].slice(0, TRIED_MAX)) {
     // No job is pending at the last of several polls.
-    const { captured, state = 0 } = same.at(-1) ?? {};
+    const { captured, state = 0 } = group.at(-1) ?? {};
     // A state that cannot be restored is reported in the row of its own write.
     if (captured && (await isQuery(bench, state, captured).catch(() => false)))
-      for (const step of same) queries.add(step.captured ?? captured);
+      for (const step of group) queries.add(step.captured ?? captured);
   }
   return queries;
 }

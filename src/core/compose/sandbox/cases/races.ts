@@ -43,8 +43,8 @@ export class Races {
   async aboveZero(write: number): Promise<void> {
     const { experiments } = this.#context;
     const cells = experiments.normalOf(write).effect.flatMap((change) => Object.values(change.cells));
-    const isKnown = (one: Experiment): boolean =>
-      isRace(one) && experiments.judge(one).differences.some(({ op }) => op === 'update');
+    const isKnown = (experiment: Experiment): boolean =>
+      isRace(experiment) && experiments.judge(experiment).differences.some(({ op }) => op === 'update');
     if (!cells.some(({ isZero, by = 0 }) => isZero && by < 0) || experiments.from(write).some(isKnown)) return;
     const moved = await besideSibling(this.#context, write);
     if (moved !== null) await this.run(moved, moved);
@@ -67,8 +67,8 @@ export class Races {
   async #raceCacheWrites(write: number, alone: Experiment): Promise<void> {
     const holds = cacheHoldsOf(this.#context.experiments.normalOf(write));
     if (!holds[0]) return;
-    for await (const other of withOtherValues(this.#context, write)) {
-      const plan = { write, sent: [write, other] };
+    for await (const variant of withOtherValues(this.#context, write)) {
+      const plan = { write, sent: [write, variant] };
       const reference = await this.#tester.refer({ ...plan, action: { ...holds[0], type: 'read-around' } });
       if (!showsSecond(alone, reference)) continue;
       for (const action of holds) if (await this.#tester.test({ ...plan, action })) break;
@@ -80,7 +80,7 @@ export class Races {
   async withLaterEdits(write: number, testable: readonly number[]): Promise<void> {
     const { experiments } = this.#context;
     let tried = 0;
-    for (const later of testable.filter((one) => one > write)) {
+    for (const later of testable.filter((candidate) => candidate > write)) {
       const normals = [experiments.normalOf(write), experiments.normalOf(later)] as const;
       const holds = followUpHoldsOf(...normals);
       if (holds.length === 0 || tried === FOLLOW_UPS_MAX) continue;
@@ -98,14 +98,14 @@ export class Races {
 
   /** `later`, if it changes a row of the write, and is refused before it. Otherwise the two are an ordinary pair, or none. */
   async #asNextStep(write: number, later: number): Promise<number | null> {
-    const [own, other] = [write, later].map((one) => this.#context.experiments.normalOf(one).effect);
-    if (sharedRowsOf(own ?? [], other ?? []) === 0) return null;
+    const [effect, laterEffect] = [write, later].map((index) => this.#context.experiments.normalOf(index).effect);
+    if (sharedRowsOf(effect ?? [], laterEffect ?? []) === 0) return null;
     return (await this.#isValidBefore(write, later)) ? null : later;
   }
 
-  async #isValidBefore(write: number, one: number): Promise<boolean> {
-    const { responses, changes } = await this.#tester.referOnce({ write, sent: [one] });
-    const hasEffect = one === write || takesEffect(this.#context.experiments.normalOf(one), changes);
+  async #isValidBefore(write: number, candidate: number): Promise<boolean> {
+    const { responses, changes } = await this.#tester.referOnce({ write, sent: [candidate] });
+    const hasEffect = candidate === write || takesEffect(this.#context.experiments.normalOf(candidate), changes);
     return responses[0]?.isAcknowledged === true && hasEffect;
   }
 
@@ -116,11 +116,11 @@ export class Races {
     const reworded = rewritesText(this.#context, write) ? await withOtherTexts(this.#context, write) : null;
     for (const variant of [...variants, reworded])
       if (variant !== null && !(await this.run(write, variant))) gaps.add('one-client');
-    for (const other of withUsersSwapped(this.#context, write)) await this.run(write, other);
+    for (const variant of withUsersSwapped(this.#context, write)) await this.run(write, variant);
     await this.#raceOtherField(write);
     await this.#raceNearDuplicates(write);
-    for (const other of [...withOtherChoices(this.#context, write), ...withOtherKey(this.#context, write)])
-      if ((await this.#departuresOf(write, other)).length > 0) await this.run(write, other);
+    for (const variant of [...withOtherChoices(this.#context, write), ...withOtherKey(this.#context, write)])
+      if ((await this.#departuresOf(write, variant)).length > 0) await this.run(write, variant);
     return gaps;
   }
 
@@ -129,9 +129,11 @@ export class Races {
     const [inTurn] = experiments.like({ write, sent: [write, write] });
     if (!experiments.hasIdentity(write) && !(inTurn && stopsDuplicate(this.#context, inTurn))) return;
     // If two equal ones do damage, these would only show the same again. A second row in a log does not show an overwritten value.
-    const equal = experiments.from(write).filter((one) => isRace(one) && one.sent[1] === one.sent[0]);
-    if (equal.flatMap((one) => experiments.causesOf(one)).some(({ isShared }) => !isShared)) return;
-    for await (const other of nearDuplicatesOf(this.#context, write)) await this.run(write, other);
+    const equal = experiments
+      .from(write)
+      .filter((experiment) => isRace(experiment) && experiment.sent[1] === experiment.sent[0]);
+    if (equal.flatMap((experiment) => experiments.causesOf(experiment)).some(({ isShared }) => !isShared)) return;
+    for await (const variant of nearDuplicatesOf(this.#context, write)) await this.run(write, variant);
   }
 
   /** Empty if the application ignores what tells the variant from the write. */
@@ -143,38 +145,38 @@ export class Races {
 
   /** Takes the first field that the application accepts, and does not ignore. */
   async #raceOtherField(write: number): Promise<void> {
-    for (const other of withOtherFields(this.#context, write)) {
-      const edits = (await this.#departuresOf(write, other)).some(
+    for (const variant of withOtherFields(this.#context, write)) {
+      const edits = (await this.#departuresOf(write, variant)).some(
         ({ op, type }) => op === 'update' && type !== 'missing',
       );
-      if (edits && (await this.run(write, other))) return;
+      if (edits && (await this.run(write, variant))) return;
     }
   }
 
   /** Runs two writes at once, from the state before the first. Returns false unless both are valid in that state. */
-  async run(write: number, other: number): Promise<boolean> {
-    if (!(await this.#isValidBefore(write, other))) return false;
-    return this.sessions.run([write, other], (...pair) => this.#race(...pair));
+  async run(write: number, partner: number): Promise<boolean> {
+    if (!(await this.#isValidBefore(write, partner))) return false;
+    return this.sessions.run([write, partner], (...pair) => this.#race(...pair));
   }
 
-  async #race(write: number, other: number): Promise<Experiment[] | null> {
+  async #race(write: number, partner: number): Promise<Experiment[] | null> {
     const { experiments } = this.#context;
-    for (const one of [other, write]) if (!(await this.#isValidBefore(write, one))) return null;
-    if (!(await this.#tester.referOnce({ write, sent: [other, write] })).isInForce) return null;
+    for (const racer of [partner, write]) if (!(await this.#isValidBefore(write, racer))) return null;
+    if (!(await this.#tester.referOnce({ write, sent: [partner, write] })).isInForce) return null;
     const held: Experiment[] = [];
-    const isSymmetric = experiments.parentOf(write) === experiments.parentOf(other);
+    const isSymmetric = experiments.parentOf(write) === experiments.parentOf(partner);
     const orders: [number, number][] = [
-      [write, other],
-      [other, write],
+      [write, partner],
+      [partner, write],
     ];
     for (const [first, second] of orders.slice(0, isSymmetric ? 1 : 2)) {
       const normals = [experiments.normalOf(first), experiments.normalOf(second)] as const;
-      const choices = [holdsOf, holdsAtOnceOf, overlapsOf, ...(write === other ? [] : [reloadHoldsOf])];
+      const choices = [holdsOf, holdsAtOnceOf, overlapsOf, ...(write === partner ? [] : [reloadHoldsOf])];
       for (const action of choices.flatMap((choose) => choose(...normals))) {
         const plan = { write, sent: [first, second], action };
         const isWrong = await this.#tester.test(plan);
         held.push(...experiments.like(plan).slice(-1));
-        if (isWrong && write !== other) return held;
+        if (isWrong && write !== partner) return held;
       }
     }
     return held;

@@ -43,6 +43,6 @@ async function sendAgain(context: Context, tester: Tester, write: number): Promi
   const request = `${address.replace(/^[^?]*/, '')} ${atob(body ?? '')}`;
   const rows = await bench.stores.changes();
   const steps = [...(template?.history.values() ?? [])];
-  if (moved.some((one) => isDueOnce(one, { rows, request, steps }, bench.clock.now()))) await testAgain();
+  if (moved.some((move) => isDueOnce(move, { rows, request, steps }, bench.clock.now()))) await testAgain();
   else if (countsAgain(normal, inTurn, rows)) await testAgain({ isCounted: true });
 }

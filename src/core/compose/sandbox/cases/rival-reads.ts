@@ -41,7 +41,7 @@ export async function confirmRivals(
       await restore(bench, rival.state);
       if (sends) await bench.writes.send(write);
       await untilQuiet(bench, 0);
-      return transitionsIn(await bench.stores.changes()).some((one) => rival.transitions.includes(one));
+      return transitionsIn(await bench.stores.changes()).some((transition) => rival.transitions.includes(transition));
     };
     if (rivals.has(rival.label)) continue;
     // A job that is pending in that state sets it without any read.
@@ -52,5 +52,5 @@ export async function confirmRivals(
   }
   const matched = new Set([...writes, ...rivals.values()].flatMap(({ patterns }) => patterns));
   const named = possible.filter(({ patterns }) => patterns.some((pattern) => !matched.has(pattern)));
-  return [...rivals.values(), ...new Map(named.map((one) => [one.label, one])).values()];
+  return [...rivals.values(), ...new Map(named.map((rival) => [rival.label, rival])).values()];
 }

@@ -49,7 +49,9 @@ export class SessionLocks {
     if (this.#areInUse) this.#isHidden.set(requests, this.#isHidden.get(requests) ?? true);
     else if (!this.#compared.has(requests)) {
       this.#compared.add(requests);
-      this.#areInUse = ((await apart()) ?? []).some((one, index) => reachIn(one) > reachIn(together[index] ?? one));
+      this.#areInUse = ((await apart()) ?? []).some(
+        (experiment, index) => reachIn(experiment) > reachIn(together[index] ?? experiment),
+      );
     }
     return true;
   }
@@ -63,27 +65,27 @@ export class SessionLocks {
       experiments.normalOf(first).effect.some(({ table }) => action && table === tableOf(action.point));
     return (
       held.some(({ isBlocked }) => isBlocked) &&
-      !held.some((one) => isOvertaken(one) || experiments.causesOf(one).length > 0)
+      !held.some((experiment) => isOvertaken(experiment) || experiments.causesOf(experiment).length > 0)
     );
   }
 
   /** Null if the user cannot log in again, or the second write does not work in a new session. */
-  async #inTwoSessions([write, other]: Pair): Promise<Pair | null> {
+  async #inTwoSessions([write, partner]: Pair): Promise<Pair | null> {
     const { bench, experiments } = this.#context;
-    const { template } = bench.writes.learned[experiments.parentOf(other)] ?? {};
+    const { template } = bench.writes.learned[experiments.parentOf(partner)] ?? {};
     const hasCookie = template && headerOf(template.captured, 'cookie') !== '';
     if (!hasCookie) return null;
-    const { steps = [] } = bench.writes.freshCopyOf(other) ?? {};
+    const { steps = [] } = bench.writes.freshCopyOf(partner) ?? {};
     const state = bench.writes.stateOf(write);
     // What the steps leave in a session is used up, so each experiment needs a new one.
-    const isOnSameRecord = other === write && template.carried.every(({ source }) => !steps.includes(source));
+    const isOnSameRecord = partner === write && template.carried.every(({ source }) => !steps.includes(source));
     const rival = steps.length > 0 && isOnSameRecord && inNewSession(template.history, template, steps);
-    const renew = steps.length === 0 && (await logIn(bench, experiments.parentOf(other), state));
+    const renew = steps.length === 0 && (await logIn(bench, experiments.parentOf(partner), state));
     const session = rival ? { rival } : renew && { renew };
     if (!session) return null;
     const [isLast, lowered] = [experiments.isLast(write), experiments.loweredFor(write)];
     const moved = inState(this.#context, write, rival ? state : await bench.stores.save(), {
-      setup: experiments.setupOf(write) ?? experiments.setupOf(other) ?? 'sessions',
+      setup: experiments.setupOf(write) ?? experiments.setupOf(partner) ?? 'sessions',
       ...(isLast && { isLast }),
       ...(lowered && { lowered }),
     });
@@ -91,8 +93,8 @@ export class SessionLocks {
     // A login may end the user's other sessions, which later experiments need.
     const first = await this.#tester.referOnce({ write: moved, sent: [moved] });
     if (!first.responses[0]?.isAcknowledged) return this.#tester.wasLoggedOut([write]).then(() => null);
-    const alone = await this.#tester.referOnce({ write: moved, sent: [other] });
-    const hasEffect = experiments.normalOf(other).compared(alone.changes).length > 0;
-    return alone.responses[0]?.isAcknowledged && hasEffect ? [moved, other === write ? moved : other] : null;
+    const alone = await this.#tester.referOnce({ write: moved, sent: [partner] });
+    const hasEffect = experiments.normalOf(partner).compared(alone.changes).length > 0;
+    return alone.responses[0]?.isAcknowledged && hasEffect ? [moved, partner === write ? moved : partner] : null;
   }
 }

@@ -35,13 +35,14 @@ export async function raceClients(
   const { writes } = context.bench;
   const cart = cartClientOf(context, write);
   const users = usersOf(context, write, cart);
-  const clientsOf = (some: OtherUser[]): Client[] => some.map(({ copies }) => clientOf(context, write, ...copies));
-  const own = writes.freshCopyOf(write);
+  const clientsOf = (otherUsers: OtherUser[]): Client[] =>
+    otherUsers.map(({ copies }) => clientOf(context, write, ...copies));
+  const freshCopy = writes.freshCopyOf(write);
   const besideFirst = (client: Client): Start => ({
     client,
     state: writes.stateOf(write),
     isLast: false,
-    first: own ? (cart?.copy ?? own) : writes.learned[write]?.original?.request,
+    first: freshCopy ? (cart?.copy ?? freshCopy) : writes.learned[write]?.original?.request,
   });
   const racesAny = async (setup: Setup, starts: Start[]): Promise<Raced | null> => {
     for (const start of starts) {
@@ -54,12 +55,12 @@ export async function raceClients(
   const searches = await lastItemsOf(context, write, cart, newUsers);
   const lastItems = searches.flatMap(({ start }) => start ?? []);
   // Two equal checkouts lock the same cart, and so hide that two different ones take the same invoice number.
-  const others = [...(cart ? [cart] : []), ...siblingClientsOf(context, write, cart)].map(besideFirst);
-  const gaps = new Set<Gap>(own ? ['unrestored'] : []);
+  const otherStarts = [...(cart ? [cart] : []), ...siblingClientsOf(context, write, cart)].map(besideFirst);
+  const gaps = new Set<Gap>(freshCopy ? ['unrestored'] : []);
   for (const start of lastItems) if (!(await racesAny('last-item', [start]))) gaps.add('one-client');
-  for (const start of others) if (!(await racesAny('records', [start]))) gaps.add('one-client');
+  for (const start of otherStarts) if (!(await racesAny('records', [start]))) gaps.add('one-client');
   // Two equal cards share their unique title, which hides that two different ones take the same position.
-  const distinct = searches.filter(({ client, repeats }) => !own && repeats && client.copy?.steps.length === 0);
+  const distinct = searches.filter(({ client, repeats }) => !freshCopy && repeats && client.copy?.steps.length === 0);
   for (const { client } of distinct) if (!(await racesAny('texts', [besideFirst(client)]))) gaps.add('one-client');
   if (
     context.experiments.hasIdentity(write) &&
@@ -68,14 +69,14 @@ export async function raceClients(
   )
     gaps.add('one-client');
   let rival: Raced | null = null;
-  for (const some of users) {
-    const raced = await racesAny('users', clientsOf(some).map(besideFirst));
-    if (raced === null) gaps.add(some.length > 0 ? 'one-client' : 'one-user');
+  for (const group of users) {
+    const raced = await racesAny('users', clientsOf(group).map(besideFirst));
+    if (raced === null) gaps.add(group.length > 0 ? 'one-client' : 'one-user');
     rival ??= raced;
   }
   rival ??= await racesAny('sessions', sessionClientsOf(context, write).map(besideFirst));
-  const raceLowered = async (some: Search[]): Promise<void> => {
-    for await (const pair of underLoweredLimits(context, tester, write, some))
+  const raceLowered = async (lowered: Search[]): Promise<void> => {
+    for await (const pair of underLoweredLimits(context, tester, write, lowered))
       if (pair === null || !(await race(...pair))) gaps.add('fixed-limit');
   };
   await raceLowered(searches);
@@ -87,7 +88,7 @@ export async function raceClients(
     return gaps;
   // One user's requests may wait for that user's lock. A limit that has refused that user need not hold for another.
   for (const start of lastItems) await racesAny('last-item', [{ ...start, rival: rival.client, isLast: false }]);
-  const first = clientOf(context, write, ...(own ? [cart?.copy ?? own] : []));
+  const first = clientOf(context, write, ...(freshCopy ? [cart?.copy ?? freshCopy] : []));
   await raceLowered([{ ...rival, start: null, repeats: await repeatsInTurn(context, write, first, rival.client) }]);
   return gaps;
 }

@@ -35,28 +35,28 @@ function variantOf(context: Context, write: number, captured: Captured, traits: 
 /** Adds the same write, to be sent from another state. */
 export function inState(
   { bench, experiments, record }: Context,
-  one: number,
+  variant: number,
   state: number,
   traits: Traits = {},
 ): number {
-  const write = bench.writes.move(one, state);
-  record({ type: 'write-derived', write, of: experiments.parentOf(one), ...traits });
+  const write = bench.writes.move(variant, state);
+  record({ type: 'write-derived', write, of: experiments.parentOf(variant), ...traits });
   return write;
 }
 
 /**
- * A smoke test pays one order and cancels another. Returns `other` with the ids that `write` has from the same kind of
+ * A smoke test pays one order and cancels another. Returns `partner` with the ids that `write` has from the same kind of
  * step, so that both concern one order; null if they share no such step, or already do.
  */
-export function onSameRecord(context: Context, write: number, other: number): number | null {
+export function onSameRecord(context: Context, write: number, partner: number): number | null {
   const { writes } = context.bench;
-  const [own, template] = [write, other].map((one) => writes.learned[one]?.template);
+  const [firstTemplate, template] = [write, partner].map((index) => writes.learned[index]?.template);
   const counterpartOf = (source: Noted): Noted =>
-    own?.carried.find((one) => one.source.label === source.label)?.source ?? source;
+    firstTemplate?.carried.find((carried) => carried.source.label === source.label)?.source ?? source;
   if (writes.freshCopyOf(write) || !template?.carried.some(({ source }) => counterpartOf(source) !== source))
     return null;
   const captured = fillTemplate(template, (source) => counterpartOf(source).captured.response);
-  return captured && derive(context, other, requestOf(captured), writes.stateOf(write), { setup: 'same-record' });
+  return captured && derive(context, partner, requestOf(captured), writes.stateOf(write), { setup: 'same-record' });
 }
 
 /**
@@ -70,8 +70,9 @@ export function onOtherRecords(context: Context, write: number): number[] {
   const earlier = stepsBefore(template);
   const sources = new Set(template.carried.map(({ source }) => source));
   return [...sources].flatMap((source) => {
-    const other = earlier.findLast((step) => step.label === source.label && !sources.has(step));
-    const captured = other && fillTemplate(template, (one) => (one === source ? other : one).captured.response);
+    const supplier = earlier.findLast((step) => step.label === source.label && !sources.has(step));
+    const captured =
+      supplier && fillTemplate(template, (noted) => (noted === source ? supplier : noted).captured.response);
     return captured ? variantOf(context, write, captured, { setup: 'records' }) : [];
   });
 }
@@ -91,8 +92,8 @@ export function* withOtherChoices(context: Context, write: number): Generator<nu
 /** Returns `later` for the record that `write` creates in each experiment; null unless the smoke test sends it to such a record. */
 export function asFollowUp(context: Context, write: number, later: number): number | null {
   const { writes } = context.bench;
-  const [own, template] = [write, later].map((one) => writes.learned[one]?.template);
-  const isOwn = (source: Noted): boolean => source.label === own?.noted.label;
+  const [firstTemplate, template] = [write, later].map((index) => writes.learned[index]?.template);
+  const isOwn = (source: Noted): boolean => source.label === firstTemplate?.noted.label;
   if (!template?.carried.some(({ source }) => isOwn(source)) || writes.freshCopyOf(write)?.steps.length) return null;
   const requestAfter: FollowUp['requestAfter'] = (response) => {
     const captured = fillTemplate(template, (source) => (isOwn(source) ? response : source.captured.response));

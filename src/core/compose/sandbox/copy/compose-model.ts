@@ -66,13 +66,13 @@ export type ComposeModel = {
 export function withServices(model: ComposeModel, names: readonly string[]): ComposeModel {
   const wanted = new Set(names);
   for (const name of wanted)
-    for (const [other, { required = true }] of Object.entries(model.services[name]?.depends_on ?? {}))
-      if (required) wanted.add(other);
+    for (const [dependency, { required = true }] of Object.entries(model.services[name]?.depends_on ?? {}))
+      if (required) wanted.add(dependency);
   const keep = <Value>(record: Record<string, Value> = {}): Record<string, Value> =>
     Object.fromEntries(Object.entries(record).filter(([name]) => wanted.has(name)));
   return {
     ...model,
-    services: mapValues(keep(model.services), (one) => ({ ...one, depends_on: keep(one.depends_on) })),
+    services: mapValues(keep(model.services), (service) => ({ ...service, depends_on: keep(service.depends_on) })),
   };
 }
 

@@ -31,7 +31,9 @@ export type CopyParts = {
 const LEFT_OUT = ['container_name', 'profiles', 'develop', 'ports', 'networks', 'network_mode'];
 
 export function copyFile(original: Original, parts: CopyParts): ComposeModel {
-  const services = Object.fromEntries(parts.services.map((one) => [one.name, serviceOf(one, original, parts)]));
+  const services = Object.fromEntries(
+    parts.services.map((service) => [service.name, serviceOf(service, original, parts)]),
+  );
   const volumes = Object.values(services)
     .flatMap((service) => service.volumes ?? [])
     .flatMap(({ type, source }) => (type === 'volume' && source ? [[source, { name: source, external: true }]] : []));
@@ -84,7 +86,7 @@ function serviceOf(service: CopiedService, { isAsRunning }: Original, parts: Cop
   const model: ServiceModel = Object.fromEntries(Object.entries(rest).filter(([key]) => !LEFT_OUT.includes(key)));
   const { single, replicas } = service;
   const image = parts.images.get(service.name) ?? { name: service.image, base: null };
-  const isCopied = (name: string): boolean => parts.services.some((one) => one.name === name.split(':')[0]);
+  const isCopied = (name: string): boolean => parts.services.some((copied) => copied.name === name.split(':')[0]);
   const healthcheck = healthcheckOf(service, isAsRunning, parts);
   const hasOwnHostname = !service.model.network_mode?.includes(':') && model.uts === undefined;
   const { dns, ...network } = networkSettingsOf(service, parts);
@@ -150,7 +152,7 @@ function healthcheckOf(
 function entryOf(mount: CopyMount, { volumes = [] }: ServiceModel, { mountPoints }: CopyParts): VolumeEntry {
   const { kind, source, target, subpath } = mount;
   const entry = { target, read_only: !mount.isWritable };
-  const declared = volumes.find((one) => one.target === target);
+  const declared = volumes.find((volume) => volume.target === target);
   const selinux = declared?.bind?.selinux;
   if (kind === 'folder') return { ...entry, type: 'bind', source, ...(selinux && { bind: declared?.bind ?? {} }) };
   const mountPoint = subpath && mountPoints?.get(source);

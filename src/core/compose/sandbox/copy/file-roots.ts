@@ -14,12 +14,12 @@ export function fileRootsOf(
   all: readonly (DataMount & { service: string; hostFolder?: string })[],
   mirrored: readonly CopyVolume[],
 ): { roots: SharedRoot[]; mounts: DataMount[] } {
-  const own = all.filter(
+  const writable = all.filter(
     ({ isWritable, target }) => isWritable && !PROGRAM_FOLDERS.some((name) => target.endsWith(`/${name}`)),
   );
-  const outermost = own
+  const outermost = writable
     .toSorted((a, b) => placeOf(a).length - placeOf(b).length)
-    .filter((one, index, sorted) => sorted.findIndex((other) => isWithin(placeOf(one), placeOf(other))) === index);
+    .filter((mount, index, sorted) => sorted.findIndex((outer) => isWithin(placeOf(mount), placeOf(outer))) === index);
   const mounts: DataMount[] = [];
   const roots = outermost.map((mount, index): SharedRoot => {
     const [volume, source] = [`${FILE_CLIENT_FOLDERS.volumes}/${index}`, `${FILE_CLIENT_FOLDERS.sources}/${index}`];
@@ -35,7 +35,9 @@ export function fileRootsOf(
       ...(copied && { source: placeOf({ ...mount, source }) }),
       // A baseline must not depend on where the project lies.
       ...(mount.hostFolder !== undefined && { target: '.', source, isOverlay: true }),
-      services: [...new Set(own.flatMap((one) => (isWithin(placeOf(one), placeOf(mount)) ? one.service : [])))],
+      services: [
+        ...new Set(writable.flatMap((inner) => (isWithin(placeOf(inner), placeOf(mount)) ? inner.service : []))),
+      ],
     };
   });
   return { roots, mounts };
@@ -68,4 +70,4 @@ export const databaseFoldersIn = (files: readonly string[]): string[] =>
     .filter(
       (folder) => !SYSTEM_FOLDER.test(folder) && !PROGRAM_FOLDERS.some((name) => folder.split('/').includes(name)),
     )
-    .filter((folder, _, all) => !all.some((other) => other !== folder && isWithin(folder, other)));
+    .filter((folder, _, all) => !all.some((outer) => outer !== folder && isWithin(folder, outer)));

@@ -38,18 +38,18 @@ const SESSION_VARIABLE = /^(?:_|PWD|OLDPWD|SHLVL|HOSTNAME|SSH_AUTH_SOCK|DBUS_\w+
 export function hostServicesOf(
   { commands, port, folder, env }: HostApp,
   { image, node, user, servers }: HostFacts,
-  others: readonly CopiedService[],
+  projectServices: readonly CopiedService[],
   isAsRunning: boolean,
 ): CopiedService[] {
-  const stem = others.some(({ name }) => /^app(?:-\d+)?$/.test(name)) ? 'host-app' : 'app';
-  const published = copyPorts('', others, isAsRunning).flatMap(({ original, service, target }) =>
+  const stem = projectServices.some(({ name }) => /^app(?:-\d+)?$/.test(name)) ? 'host-app' : 'app';
+  const published = copyPorts('', projectServices, isAsRunning).flatMap(({ original, service, target }) =>
     original === null ? [] : { listen: original, host: service, port: target, isAwaited: isStorePort(target) },
   );
   const routes = [...new Map(published.map((route) => [route.listen, route])).values()];
   const unreachable = servers.filter((server) => server !== port && routes.every(({ listen }) => listen !== server));
   // No overlay covers /run, so a socket's folder there must be made.
   const tmpfs = [...new Set(servers.flatMap((server) => /^\/run\/[^/]+(?=\/[^/]+$)/.exec(String(server)) ?? []))];
-  const networks = others.flatMap(({ model }) => (model.network_mode ? [] : Object.keys(networksOf(model))));
+  const networks = projectServices.flatMap(({ model }) => (model.network_mode ? [] : Object.keys(networksOf(model))));
   const isChecked = ({ model: { healthcheck }, containers: [first] }: CopiedService): boolean =>
     !healthcheck?.disable && (healthcheck?.test ?? first?.healthTest ?? []).length > 1;
   return commands.map((command, index) => {
@@ -72,7 +72,10 @@ export function hostServicesOf(
       ports: index === 0 ? [{ target: port, published: String(port), host_ip: '127.0.0.1' }] : [],
       networks: Object.fromEntries((networks.length > 0 ? networks : ['default']).map((key) => [key, null])),
       depends_on: Object.fromEntries(
-        others.map((one) => [one.name, { condition: isChecked(one) ? 'service_healthy' : 'service_started' }]),
+        projectServices.map((service) => [
+          service.name,
+          { condition: isChecked(service) ? 'service_healthy' : 'service_started' },
+        ]),
       ),
     };
     const name = index === 0 ? stem : `${stem}-${index + 1}`;
@@ -84,14 +87,16 @@ export const overlayName = (copy: string, index: number): string => `${copy}-hos
 
 /** Mounts the host's `folder` at `target`, from the overlay of its file system. */
 export function hostMountOf(copy: string, { fileSystems }: HostFacts, folder: string, target = folder): DataMount {
-  const [root = '/'] = fileSystems.filter((one) => isWithin(folder, one)).toSorted((a, b) => b.length - a.length);
+  const [root = '/'] = fileSystems
+    .filter((fileSystem) => isWithin(folder, fileSystem))
+    .toSorted((a, b) => b.length - a.length);
   const subpath = folder.slice(root.length).replace(/^\//, '') || undefined;
   return { kind: 'volume', source: overlayName(copy, fileSystems.indexOf(root)), subpath, target, isWritable: true };
 }
 
 export function hostMountsOf(copy: string, facts: HostFacts): DataMount[] {
   const folders = new Map([
-    ...facts.fileSystems.slice(1).map((one) => [one, one] as const),
+    ...facts.fileSystems.slice(1).map((fileSystem) => [fileSystem, fileSystem] as const),
     ...Object.entries(facts.topFolders),
   ]);
   return [...folders].map(([target, folder]) => hostMountOf(copy, facts, folder, target));

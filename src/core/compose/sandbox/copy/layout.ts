@@ -15,8 +15,8 @@ const contains = (outer: Source, inner: Source): boolean =>
 /** Often mounted to hide a file. A device can be written to through a read-only mount. */
 export const isHarmlessDevice = (source: string): boolean => /^\/dev\/(null|zero|u?random)$/.test(source);
 
-export const isSameSource = (one: Source, other: Source): boolean =>
-  one.kind === other.kind && one.source === other.source;
+export const isSameSource = (source: Source, counterpart: Source): boolean =>
+  source.kind === counterpart.kind && source.source === counterpart.source;
 
 /**
  * The sources that get a volume: all that a container can write, and those that Docker would create. A folder within
@@ -26,7 +26,7 @@ export function sourcesToCopy(mounts: readonly DataMount[], exists: (source: Sou
   const sources = mounts
     .filter((mount) => mount.source !== '' && !isHarmlessDevice(mount.source) && (mount.isWritable || !exists(mount)))
     .map(({ kind, source }) => ({ kind, source }))
-    .filter((source, index, all) => all.findIndex((other) => isSameSource(source, other)) === index);
+    .filter((source, index, all) => all.findIndex((candidate) => isSameSource(source, candidate)) === index);
   return sources.filter(
     (inner) => !exists(inner) || !sources.some((outer) => outer !== inner && contains(outer, inner)),
   );
@@ -50,22 +50,24 @@ export function copyMounts(mounts: readonly DataMount[], volumes: readonly CopyV
   };
   return mounts.flatMap((mount): CopyMount[] => {
     if (mount.source === '') return [{ ...mount, isOwn: true, isFromImage: true }];
-    const volume = volumes.find((one) => isSameSource(one, mount)) ?? volumeAround(mount, volumes);
+    const volume = volumes.find((candidate) => isSameSource(candidate, mount)) ?? volumeAround(mount, volumes);
     if (volume !== undefined) return [into(volume, mount)];
     // What another container writes within a read-only folder has to show there too.
     const inner = volumes
-      .filter((one) => one.content !== 'missing' && contains(mount, one) && !isHostState(mount))
-      .map((one) => {
-        const target = `${mount.target}/${one.source.slice(mount.source.length)}`.replaceAll(/\/+/g, '/');
-        return into(one, { ...mount, source: one.source, target });
+      .filter((nested) => nested.content !== 'missing' && contains(mount, nested) && !isHostState(mount))
+      .map((nested) => {
+        const target = `${mount.target}/${nested.source.slice(mount.source.length)}`.replaceAll(/\/+/g, '/');
+        return into(nested, { ...mount, source: nested.source, target });
       })
       .filter(
         ({ target }) =>
-          !mounts.some((other) => other.target.length > mount.target.length && isWithin(target, other.target)),
+          !mounts.some(
+            (candidate) => candidate.target.length > mount.target.length && isWithin(target, candidate.target),
+          ),
       );
     return [{ ...mount, isWritable: false, isOwn: false, isFromImage: false }, ...inner];
   });
 }
 
 const volumeAround = (mount: Source, volumes: readonly CopyVolume[]): CopyVolume | undefined =>
-  volumes.find((one) => one.content === 'folder' && contains(one, mount));
+  volumes.find((volume) => volume.content === 'folder' && contains(volume, mount));

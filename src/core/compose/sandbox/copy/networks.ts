@@ -28,7 +28,7 @@ function freeSubnet(wanted: string, taken: readonly string[]): string {
   const { size } = rangeOf(wanted);
   const ranges = taken.filter((subnet) => subnet.includes('.')).map(rangeOf);
   const isFree = (start: number): boolean =>
-    ranges.every((other) => start + size <= other.start || other.start + other.size <= start);
+    ranges.every((range) => start + size <= range.start || range.start + range.size <= start);
   let start = POOL.end - size;
   while (start > POOL.start && !isFree(start)) start -= size;
   return `${addressText(start)}/${wanted.split('/')[1]}`;
@@ -51,7 +51,7 @@ export function missingNetworks(
   const joined = services.flatMap((service) => Object.entries(networksOf(service.model)));
   const keys = new Set(joined.flatMap(([key]) => (known.some((network) => network.key === key) ? [] : key)));
   return [...keys].map((key) => {
-    const hasFixedAddress = joined.some(([other, endpoint]) => other === key && endpoint?.ipv4_address);
+    const hasFixedAddress = joined.some(([network, endpoint]) => network === key && endpoint?.ipv4_address);
     const from = fixedSubnetOf(model, key, hasFixedAddress ? existing : []);
     if (from === undefined) return { key, name: `${copy}_${key}` };
     // Even a subnet that is free now is moved, so that the user can start the project beside its copy.

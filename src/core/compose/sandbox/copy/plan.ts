@@ -45,7 +45,7 @@ export function planOf(original: Original, services: readonly CopiedService[], m
   const stops = [...new Set(running.map(({ service }) => service))].sort();
   const neededBytes = Math.round(bytes * (1 + SPARE_RATIO) + SPARE_BYTES);
   const disk = { needed: formatBytes(neededBytes), free: formatBytes(freeBytes) };
-  const unsaved = running.flatMap((one) => unsavedIn(one, original, processes.get(one.id)));
+  const unsaved = running.flatMap((container) => unsavedIn(container, original, processes.get(container.id)));
   const interruption =
     stopReason === null ? 'resilience.copy.freezes' : (`resilience.copy.stops.${stopReason}` as const);
   const notes = [
@@ -70,7 +70,7 @@ export function planOf(original: Original, services: readonly CopiedService[], m
 }
 
 const distinct = (messages: readonly ResilienceMessage[]): ResilienceMessage[] => [
-  ...new Map(messages.map((one) => [JSON.stringify(one), one])).values(),
+  ...new Map(messages.map((text) => [JSON.stringify(text), text])).values(),
 ];
 
 /** Something of a container that is in no file. `what` names the folders or programs. */
@@ -98,5 +98,7 @@ export const isRedis = (commandLine: string): boolean =>
 function inMemoryStoresOf({ entrypoint, command }: OriginalContainer, commandLines: readonly string[]): string[] {
   const line = [...entrypoint, ...command].map((word) => word || '""').join(' ');
   const mayNotSave = /--save( ""| ''| --|$)|\.conf\b/.test(line) && !/--appendonly ["']?yes/.test(line);
-  return commandLines.flatMap((one) => IN_MEMORY_STORE.exec(one)?.[1] ?? (isRedis(one) && mayNotSave ? 'Redis' : []));
+  return commandLines.flatMap(
+    (commandLine) => IN_MEMORY_STORE.exec(commandLine)?.[1] ?? (isRedis(commandLine) && mayNotSave ? 'Redis' : []),
+  );
 }

@@ -24,7 +24,7 @@ function portsOf({ model }: CopiedService, container: OriginalContainer | undefi
   return (model.ports ?? [])
     .filter(({ protocol = 'tcp' }) => protocol === 'tcp')
     .map(({ target, host_ip: address = '', published = '' }) => {
-      const chosen = running.find((one) => one.target === target)?.original ?? null;
+      const chosen = running.find((port) => port.target === target)?.original ?? null;
       return { target, address, original: /^[1-9]\d*$/.test(published) ? Number(published) : chosen };
     });
 }

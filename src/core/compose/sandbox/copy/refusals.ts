@@ -45,10 +45,12 @@ export function refusalsOf(original: Original, services: readonly CopiedService[
       const isKnown = !isOneOff && !isRemovedAtStop && service in original.model.services;
       return isKnown ? [] : message('resilience.copy.stray', { name });
     }),
-    ...services.flatMap((one) => [
-      ...hostAccessOf(one),
-      ...one.mounts.flatMap((mount) => (mount.kind === 'volume' ? volumeRefusals(one.name, mount, original) : [])),
-      ...hostedStores(one, services, original),
+    ...services.flatMap((service) => [
+      ...hostAccessOf(service),
+      ...service.mounts.flatMap((mount) =>
+        mount.kind === 'volume' ? volumeRefusals(service.name, mount, original) : [],
+      ),
+      ...hostedStores(service, services, original),
     ]),
   ];
 }
@@ -64,10 +66,10 @@ export function hostAccessOf({ name: service, model, mounts }: CopiedService): R
   ];
 }
 
-const needs = ({ model }: CopiedService, other: string): boolean =>
-  (model.depends_on?.[other] !== undefined && model.depends_on[other].required !== false) ||
-  [model.network_mode, model.pid, model.ipc].includes(`service:${other}`) ||
-  [...(model.links ?? []), ...(model.volumes_from ?? [])].some((one) => one.split(':')[0] === other);
+const needs = ({ model }: CopiedService, dependency: string): boolean =>
+  (model.depends_on?.[dependency] !== undefined && model.depends_on[dependency].required !== false) ||
+  [model.network_mode, model.pid, model.ipc].includes(`service:${dependency}`) ||
+  [...(model.links ?? []), ...(model.volumes_from ?? [])].some((link) => link.split(':')[0] === dependency);
 
 /**
  * Those of the `unsafe` services that no other needs. One that runs in the host's network keeps its ports while it is paused, and
@@ -77,10 +79,10 @@ export function dispensableAmong(
   services: readonly CopiedService[],
   unsafe: readonly CopiedService[],
 ): CopiedService[] {
-  const isNeeded = (one: CopiedService): boolean =>
-    (one.model.network_mode === 'host' && one.containers.some(isUp)) ||
-    services.some((other) => !unsafe.includes(other) && needs(other, one.name));
-  const left = unsafe.filter((one) => !isNeeded(one));
+  const isNeeded = (service: CopiedService): boolean =>
+    (service.model.network_mode === 'host' && service.containers.some(isUp)) ||
+    services.some((dependent) => !unsafe.includes(dependent) && needs(dependent, service.name));
+  const left = unsafe.filter((service) => !isNeeded(service));
   if (left.length < unsafe.length) return dispensableAmong(services, left);
   return left.length < services.length ? left : [];
 }
@@ -133,7 +135,7 @@ function hostedStores(service: CopiedService, all: readonly CopiedService[], ori
   const { model, containers } = service;
   const env = (original.isAsRunning ? containers[0]?.env : model.environment) ?? {};
   const inside = new Set(all.flatMap(namesOf).map((name) => name.toLowerCase()));
-  const published = all.flatMap((one) => one.model.ports?.flatMap((port) => port.published ?? []) ?? []);
+  const published = all.flatMap((copied) => copied.model.ports?.flatMap((port) => port.published ?? []) ?? []);
   const networks = Object.keys(model.networks ?? {}).map((key) => original.model.networks?.[key]);
   const extraHosts = Array.isArray(model.extra_hosts) ? model.extra_hosts : Object.keys(model.extra_hosts ?? {});
   // A name without a dot means nothing in the project's own networks, unless it is a service's.
@@ -142,9 +144,12 @@ function hostedStores(service: CopiedService, all: readonly CopiedService[], ori
     networks.some((network) => network?.external) ||
     extraHosts.some((entry) => entry.split(/[=:]/)[0]?.toLowerCase() === host);
   return Object.entries(env).flatMap(([variable, value]) => {
-    const hosts = storesIn(variable, value ?? '', published).map((one) => one.replace(/:\d*$/, '').toLowerCase());
+    const hosts = storesIn(variable, value ?? '', published).map((address) =>
+      address.replace(/:\d*$/, '').toLowerCase(),
+    );
     const host = hosts.find(
-      (one) => /^[\w.:[\]-]+$/.test(one) && !inside.has(one) && !LOCAL_HOST.test(one) && resolves(one),
+      (candidate) =>
+        /^[\w.:[\]-]+$/.test(candidate) && !inside.has(candidate) && !LOCAL_HOST.test(candidate) && resolves(candidate),
     );
     return host === undefined
       ? []

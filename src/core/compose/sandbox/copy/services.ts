@@ -42,7 +42,7 @@ export function copiedServices(original: Original): CopiedService[] {
   const { model, isAsRunning } = original;
   return Object.entries(model.services).flatMap(([name, service]) => {
     const containers = original.containers.filter(
-      (one) => one.service === name && !one.isOneOff && (!isAsRunning || isUp(one)),
+      (container) => container.service === name && !container.isOneOff && (!isAsRunning || isUp(container)),
     );
     const replicas = isAsRunning ? containers.length : (service.scale ?? service.deploy?.replicas ?? 1);
     const [first = null] = containers;
@@ -67,8 +67,11 @@ function mountsAsRunning(
     ...configs.map(({ source, target = `/${source}` }) => target),
   ];
   const sourceOf = ({ source, target }: DataMount): string =>
-    (source.includes('/docker-desktop-bind-mounts/') && volumes.find((one) => one.target === target)?.source) || source;
-  return mounts.filter(({ target }) => !targets.includes(target)).map((one) => ({ ...one, source: sourceOf(one) }));
+    (source.includes('/docker-desktop-bind-mounts/') && volumes.find((entry) => entry.target === target)?.source) ||
+    source;
+  return mounts
+    .filter(({ target }) => !targets.includes(target))
+    .map((mount) => ({ ...mount, source: sourceOf(mount) }));
 }
 
 /** As in Compose, a new container inherits the anonymous volumes of its predecessor. */
@@ -81,7 +84,11 @@ function mountsOfFile(service: ServiceModel, previous: OriginalContainer | null,
     const mount = { target: targetOf(entry), isWritable: entry.read_only !== true, subpath: entry.volume?.subpath };
     if (type === 'bind') return { ...mount, kind: 'folder', source };
     if (source === '')
-      return { ...mount, kind: 'volume', source: inherited.find((one) => one.target === mount.target)?.source ?? '' };
+      return {
+        ...mount,
+        kind: 'volume',
+        source: inherited.find((candidate) => candidate.target === mount.target)?.source ?? '',
+      };
     const { name = source, driver_opts: options = {} } = original.model.volumes?.[source] ?? {};
     // Until Compose creates such a volume, its data can only be reached as a folder.
     const folder = /\bbind\b/.test(options['o'] ?? '') ? options['device'] : undefined;
@@ -104,18 +111,18 @@ export function launchOf(
   const { environment = {}, command = null, entrypoint = null } = model;
   if (first === undefined || (!isAsRunning && base === null)) return { environment, command, entrypoint };
   const isOwn = ([name, value]: [string, string]): boolean => name in environment || base?.env[name] !== value;
-  const own = Object.entries(first.env).filter(isOwn);
+  const variables = Object.entries(first.env).filter(isOwn);
   const imageCommand = entrypoint === null ? base?.command : [];
   const choose = (inFile: string[] | null, running: string[], ofImage: string[] | undefined): string[] | null => {
     if (inFile === null && JSON.stringify(running) === JSON.stringify(ofImage)) return null;
     return isAsRunning ? running : (inFile ?? ofImage ?? null);
   };
   // Null unsets a variable.
-  const reset = own.map(([name]) => [name, base?.env[name] ?? null] as const);
+  const reset = variables.map(([name]) => [name, base?.env[name] ?? null] as const);
   const unset = Object.keys(environment).map((name) => [name, null] as const);
   return {
     environment: isAsRunning
-      ? Object.fromEntries([...unset, ...own])
+      ? Object.fromEntries([...unset, ...variables])
       : { ...Object.fromEntries(reset), ...environment },
     command: choose(command, first.command, imageCommand),
     entrypoint: choose(entrypoint, first.entrypoint, base?.entrypoint),

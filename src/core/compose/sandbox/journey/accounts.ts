@@ -64,8 +64,8 @@ type Issued = { token: string; entry: Noted };
 
 const accountAt = (entry: Noted, entries: readonly Noted[]): Account =>
   createsAccount(entry)
-    ? { signUp: entry, login: entries.findLast((one) => logsIn(one) && isLoginOf(entry, one)) }
-    : { signUp: entries.findLast((one) => createsAccount(one) && isLoginOf(one, entry)), login: entry };
+    ? { signUp: entry, login: entries.findLast((noted) => logsIn(noted) && isLoginOf(entry, noted)) }
+    : { signUp: entries.findLast((noted) => createsAccount(noted) && isLoginOf(noted, entry)), login: entry };
 
 /** `inherited` are a cookie that is older than its login, one that a later response has changed, and a refreshed token. */
 function accountsIn(history: History): Map<Noted, Account> {
@@ -78,7 +78,10 @@ function accountsIn(history: History): Map<Noted, Account> {
     const entry = [...inherited, ...issued].findLast(({ token }) => isIn(presented, token))?.entry;
     // Only the latest of several equal reads is kept, so the source of a cookie may be missing.
     const likely =
-      entry ?? entries.findLast((one) => cookie !== '' && (logsIn(one) || cookiesOf(one.captured.response).length > 0));
+      entry ??
+      entries.findLast(
+        (request) => cookie !== '' && (logsIn(request) || cookiesOf(request.captured.response).length > 0),
+      );
     if (likely) accounts.set(noted, accountAt(likely, entries));
     const tokensFor = (owner: Noted): Issued[] =>
       valuesIn(captured.response).map(({ value }) => ({ token: value, entry: owner }));

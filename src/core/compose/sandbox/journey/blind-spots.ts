@@ -38,7 +38,7 @@ function skippedIn(normal: NormalOutcome, { original, foreign }: Evidence): stri
   const hasEffect = (call: ExperimentCall): boolean =>
     isToStore(call)
       ? changed.includes(placeUsedBy(call)) &&
-        (!isUpdate(call) || transitions.some((one) => one.startsWith(`${tableOf(call)}.`)))
+        (!isUpdate(call) || transitions.some((transition) => transition.startsWith(`${tableOf(call)}.`)))
       : // A PUT may be how the next read fills its cache.
         !call.command?.startsWith('PUT ');
   const repeated = new Set(normal.repeats.flatMap(({ calls }) => calls.map(stepOf)));

@@ -23,23 +23,24 @@ export class FormFailures {
     if (messages.length !== plan.sent.length || messages.flat().length === 0) return suspect;
     const usual: string[][] = [];
     for (const write of plan.sent) {
-      const own = await this.#usualOf({ write: plan.write, sent: [write] });
-      if (own === null) return suspect;
-      usual.push(own);
+      const usualPieces = await this.#usualOf({ write: plan.write, sent: [write] });
+      if (usualPieces === null) return suspect;
+      usual.push(usualPieces);
     }
     const unusual = messages.map((pieces) =>
-      pieces.filter((piece) => !usual.flat().some((one) => saysTheSame(piece, one))),
+      pieces.filter((piece) => !usual.flat().some((usualPiece) => saysTheSame(piece, usualPiece))),
     );
     if (unusual.flat().length === 0) return suspect;
     // A session in memory also had the messages of earlier experiments.
     await this.#attempt(plan);
     const again = await this.#writes.messages();
     const responses = suspect.responses.map((response, index) => {
-      const [shown = [], own = []] = [again[index], usual[index]];
-      const kept = own.filter((one) => shown.some((piece) => saysTheSame(piece, one)));
+      const [shown = [], usualPieces = []] = [again[index], usual[index]];
+      const kept = usualPieces.filter((usualPiece) => shown.some((piece) => saysTheSame(piece, usualPiece)));
       // A message after a redirect includes its markup, and may be that of the other request.
       const claimsSuccess =
-        kept.length > 0 && (Number(response.status) < 300 || (plan.sent.length === 1 && kept.length === own.length));
+        kept.length > 0 &&
+        (Number(response.status) < 300 || (plan.sent.length === 1 && kept.length === usualPieces.length));
       const hasFailed = !claimsSuccess && unusual[index]?.some((piece) => shown.includes(piece));
       if (hasFailed && Number(response.status) < 300) this.disguised.add(plan.sent[index] ?? plan.write);
       return hasFailed ? { ...response, isAcknowledged: false } : response;

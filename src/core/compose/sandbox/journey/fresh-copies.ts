@@ -29,7 +29,7 @@ export type Renew = (request: AddressedRequest) => AddressedRequest;
 export type Prepared = {
   request: AddressedRequest;
   /** Another write, with the ids and cookies that this copy's steps have received. */
-  adapt?(other: Step): AddressedRequest;
+  adapt?(step: Step): AddressedRequest;
   renew?: Renew;
 };
 export type FreshCopy = {
@@ -59,8 +59,8 @@ export function beginsAnew(
   { changed, appended, ownCalls = [] }: { changed: string[]; appended: string[]; ownCalls?: ExperimentCall[] },
   { calls, changes }: Pick<Experiment, 'calls' | 'changes'>,
 ): boolean {
-  const insertsInto = (some: readonly ExperimentCall[], place: string): boolean =>
-    some.some((call) => !call.isJob && isInsert(call) && placeUsedBy(call) === place);
+  const insertsInto = (made: readonly ExperimentCall[], place: string): boolean =>
+    made.some((call) => !call.isJob && isInsert(call) && placeUsedBy(call) === place);
   return changes
     .flatMap((row) => (row.op === 'insert' ? placeOf(row) : []))
     .filter((place) => changed.includes(place) && !appended.includes(place))
@@ -108,7 +108,7 @@ export function freshCopyOf(history: History, steps: readonly Step[], fieldsOf: 
       if (!write) return null;
       return {
         request: requestOf(write),
-        adapt: (other) => requestOf(markStep(other, [], 0, AS_SENT)),
+        adapt: (step) => requestOf(markStep(step, [], 0, AS_SENT)),
         renew: ({ spec, target }) => new AddressedRequest(copy.renew(write, spec), target),
       };
     },
@@ -124,8 +124,8 @@ export function* freshCopiesOf(history: History, write: Step): Generator<FreshCo
   const labels = [...history.keys()].map(({ label }) => label);
   for (const { steps } of chainsOf([...history.keys()], write.noted, labels)) {
     // What the smoke test has set up before, such as a product or a coupon, is in the state, where two clients can share it.
-    const own = sinceSessionBegan(steps);
-    if (own.length < steps.length) yield freshCopyOf(history, own);
+    const sessionSteps = sinceSessionBegan(steps);
+    if (sessionSteps.length < steps.length) yield freshCopyOf(history, sessionSteps);
     yield freshCopyOf(history, steps);
     yield freshCopyOf(history, steps, (step) => textsOf(step).filter(isFreeText));
   }
@@ -138,8 +138,10 @@ export function* freshCopiesOf(history: History, write: Step): Generator<FreshCo
 function underEachName(history: History, steps: readonly Step[]): FreshCopy[] {
   const first = steps.slice(0, -1).find(({ noted }) => noted.kind === 'write');
   if (first === undefined) return [];
-  const renamedAs = (one: Step): FreshCopy =>
-    freshCopyOf(history, steps.with(steps.indexOf(first), one), (step) => (step === one ? textsOf(step) : []));
+  const renamedAs = (template: Step): FreshCopy =>
+    freshCopyOf(history, steps.with(steps.indexOf(first), template), (step) =>
+      step === template ? textsOf(step) : [],
+    );
   const ids = ownIdsOf(
     first.captured,
     [...history.keys()].map(({ captured }) => captured),
@@ -164,8 +166,8 @@ function underEachName(history: History, steps: readonly Step[]): FreshCopy[] {
 export function siblingsOf(history: History, write: Step): FreshCopy[][] {
   const sources = [...new Set(write.carried.map(({ source }) => source))];
   const isOwner = (source: Noted): boolean =>
-    write.carried.some((one) => one.source === source && write.captured.target.includes(one.placeholder)) &&
-    sources.some((other) => other !== source && templateOf(other, [source], () => true).carried.length > 0);
+    write.carried.some((carried) => carried.source === source && write.captured.target.includes(carried.placeholder)) &&
+    sources.some((candidate) => candidate !== source && templateOf(candidate, [source], () => true).carried.length > 0);
   return sources
     .filter((source) => !isOwner(source))
     .map((source) => underEachName(history, [plainStep(source), write]));
@@ -179,6 +181,6 @@ export function ownCartsOf(history: History, write: Step, isShared: (step: Step)
   const steps = chainOf([...history.keys()], write.noted, 'values', () => true);
   const suppliers = steps.filter(({ noted }) => write.carried.some(({ source }) => source === noted));
   const start = steps.indexOf((suppliers.findLast((step) => !isShared(step)) ?? suppliers.at(-1)) as Step);
-  const own = steps.slice(Math.max(0, start)).filter((step) => step.noted === write.noted || !isShared(step));
-  return underEachName(history, own);
+  const userSteps = steps.slice(Math.max(0, start)).filter((step) => step.noted === write.noted || !isShared(step));
+  return underEachName(history, userSteps);
 }

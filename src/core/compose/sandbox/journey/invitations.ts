@@ -35,20 +35,20 @@ export function invitationOf(history: History, write: Noted, account: Account): 
   const isOwn = (noted: Noted): boolean => userOf(accountOf(history, noted)) === signUp;
   const names = [...fieldsIn(signUp.captured).filter(isMailAddress).map(plainText), nameIn(login ?? signUp)];
   const namesUser = (noted: Noted): boolean =>
-    mentions(noted, names) || templateOf(noted, before(noted), (one) => one === signUp).carried.length > 0;
-  const writes = before(write).filter((one) => one.kind === 'write' && !createsAccount(one) && !logsIn(one));
-  const grants = writes.filter((one) => !isOwn(one) && namesUser(one));
+    mentions(noted, names) || templateOf(noted, before(noted), (request) => request === signUp).carried.length > 0;
+  const writes = before(write).filter((noted) => noted.kind === 'write' && !createsAccount(noted) && !logsIn(noted));
+  const grants = writes.filter((noted) => !isOwn(noted) && namesUser(noted));
   const [first] = grants;
   if (first === undefined) return null;
   const later = before(write).slice(all.indexOf(first)).filter(isOwn);
-  const places = grants.flatMap((one) => history.get(one)?.appended ?? []);
-  const answers = later.filter((one) => {
-    const { changed = [], appended = [] } = history.get(one) ?? {};
-    return writes.includes(one) && changed.some((place) => places.includes(place) && !appended.includes(place));
+  const places = grants.flatMap((noted) => history.get(noted)?.appended ?? []);
+  const answers = later.filter((noted) => {
+    const { changed = [], appended = [] } = history.get(noted) ?? {};
+    return writes.includes(noted) && changed.some((place) => places.includes(place) && !appended.includes(place));
   });
   const reads = later.filter(({ kind }) => kind === 'read');
   const shown = [...answers, write].flatMap((noted) => {
-    const earlier = before(noted).map((one) => (reads.includes(one) ? asWrite(one) : one));
+    const earlier = before(noted).map((request) => (reads.includes(request) ? asWrite(request) : request));
     return templateOf(noted, earlier, () => true).carried.map(({ source }) => source.captured);
   });
   return { grants, answers, lookups: reads.filter(({ captured }) => shown.includes(captured)) };

@@ -96,8 +96,8 @@ function keptColumnsIn(changes: RowChange[]): string[] {
   const cells = changes.flatMap(({ before, after }) =>
     Object.keys(after ?? {}).map((name) => ({ name, isKept: before?.[name] === after?.[name] })),
   );
-  return [...Map.groupBy(cells, ({ name }) => name)].flatMap(([name, same]) =>
-    same.every(({ isKept }) => isKept) ? name : [],
+  return [...Map.groupBy(cells, ({ name }) => name)].flatMap(([name, group]) =>
+    group.every(({ isKept }) => isKept) ? name : [],
   );
 }
 
@@ -146,7 +146,9 @@ export class Journey {
     } else if (method === 'GET') {
       // Captures arrive in order, but may do so after the next write has been let in.
       const known =
-        this.steps.findLastIndex((one) => one.captured || this.#clock.now() - (one.sentMs ?? 0) > CAPTURE_MS) + 1;
+        this.steps.findLastIndex(
+          (earlier) => earlier.captured || this.#clock.now() - (earlier.sentMs ?? 0) > CAPTURE_MS,
+        ) + 1;
       const [previous, initial] = [this.steps[known - 1], this.initial];
       const step = {
         name: '',

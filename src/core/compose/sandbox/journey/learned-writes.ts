@@ -105,7 +105,8 @@ const exchangesIn = ({ steps, reads }: Steps): Captured[] =>
 function endsUnusually(captured: Captured, all: readonly Captured[]): boolean {
   const { status, contentType } = captured;
   if (isReadRequest(captured) || status >= 400) return false;
-  const hasWorked = (one: Captured): boolean => one.target === captured.target && kindOf(one) === 'write';
+  const hasWorked = (exchange: Captured): boolean =>
+    exchange.target === captured.target && kindOf(exchange) === 'write';
   return status < 300
     ? contentType.startsWith('text/event-stream')
     : kindOf(captured) === 'unsuccessful' && !all.some(hasWorked);
@@ -131,28 +132,28 @@ const wordsOf = ({ captured }: Step): string =>
 const callsOf = ({ ownCalls = [] }: Step): string => String([...new Set(ownCalls.map(callKey))].toSorted());
 
 /** Whether two steps have made the same calls, and the jobs of `step` have got no further. How far they get before the next step is chance. */
-const isBehind = (step: Step, other: Step): boolean =>
-  callsOf(step) === callsOf(other) &&
-  step.changed.every((place) => !step.jobTables?.includes(place) || other.jobTables?.includes(place));
+const isBehind = (step: Step, earlier: Step): boolean =>
+  callsOf(step) === callsOf(earlier) &&
+  step.changed.every((place) => !step.jobTables?.includes(place) || earlier.jobTables?.includes(place));
 
 /**
  * One form may create a page and edit it. The two differ in whether they add a row to its table, or remove one. Only a second default
  * address updates the first. One route may pay an order and cancel it, which differ in their transitions. Only a large order may send
  * a mail, which changes no table.
  */
-function standsFor(first: Step, other: Step): boolean {
-  const isSameCode = isBehind(first, other) || isBehind(other, first);
-  const byJobs = isSameCode ? [first, other].flatMap(({ jobTables = [] }) => jobTables) : [];
+function standsFor(first: Step, later: Step): boolean {
+  const isSameCode = isBehind(first, later) || isBehind(later, first);
+  const byJobs = isSameCode ? [first, later].flatMap(({ jobTables = [] }) => jobTables) : [];
   const isSame = (place: string): boolean =>
     first.changed.includes(place) &&
-    first.appended.includes(place) === other.appended.includes(place) &&
-    first.removed?.includes(place) === other.removed?.includes(place) &&
-    (!other.updated?.includes(place) || first.updated?.includes(place) === true);
+    first.appended.includes(place) === later.appended.includes(place) &&
+    first.removed?.includes(place) === later.removed?.includes(place) &&
+    (!later.updated?.includes(place) || first.updated?.includes(place) === true);
   return (
-    wordsOf(first) === wordsOf(other) &&
-    (other.ownCalls ?? []).every(({ to }) => first.ownCalls?.some((call) => call.to === to)) &&
-    (other.transitions ?? []).every((one) => first.transitions?.includes(one)) &&
-    other.changed.every((place) => byJobs.includes(place) || isSame(place))
+    wordsOf(first) === wordsOf(later) &&
+    (later.ownCalls ?? []).every(({ to }) => first.ownCalls?.some((call) => call.to === to)) &&
+    (later.transitions ?? []).every((transition) => first.transitions?.includes(transition)) &&
+    later.changed.every((place) => byJobs.includes(place) || isSame(place))
   );
 }
 
@@ -167,7 +168,7 @@ function labelled(steps: readonly Step[]): { step: Step; label: string; shown: s
     ),
   );
   const choices = new Map(
-    [...Map.groupBy(steps, (_, index) => labels[index]).values()].flatMap((same) => [...choicesOf(same)]),
+    [...Map.groupBy(steps, (_, index) => labels[index]).values()].flatMap((group) => [...choicesOf(group)]),
   );
   const kept = new Map<string, Step[]>();
   return steps.map((step, index) => {
@@ -193,9 +194,10 @@ function leftOutOf(steps: readonly Step[], all: readonly Captured[], kinds: read
   const sent = steps.flatMap((step) =>
     step.captured && !isReadRequest(step.captured) && addressIn(step.captured) ? { step, captured: step.captured } : [],
   );
-  const labelOf = (one: Captured): string => plainLabelOf(addressedOf(withoutShortIds(addressIn(one) ?? ''), one));
-  return [...Map.groupBy(sent, ({ captured }) => labelOf(captured))].flatMap(([label, same]) =>
-    same.every(({ step, captured }) => kinds.includes(kindOf(captured)) && !isWrite(step, all)) ? label : [],
+  const labelOf = (captured: Captured): string =>
+    plainLabelOf(addressedOf(withoutShortIds(addressIn(captured) ?? ''), captured));
+  return [...Map.groupBy(sent, ({ captured }) => labelOf(captured))].flatMap(([label, group]) =>
+    group.every(({ step, captured }) => kinds.includes(kindOf(captured)) && !isWrite(step, all)) ? label : [],
   );
 }
 
@@ -231,8 +233,8 @@ export const isQuickRead = (captured: Captured): boolean => kindOf(captured) ===
 export function possibleQueriesIn(steps: readonly Step[]): Step[] {
   const posts = steps.filter(({ captured }) => captured?.method === 'POST' && kindOf(captured) === 'write');
   return [...Map.groupBy(labelled(posts), ({ label, step }) => label + wordsOf(step)).values()]
-    .filter((same) => same.every(({ step }) => step.isIdle === true || step.changed.length === 0))
-    .flatMap((same) => same.flatMap(({ step }) => (step.captured && isQuick(step.captured) ? step : [])));
+    .filter((group) => group.every(({ step }) => step.isIdle === true || step.changed.length === 0))
+    .flatMap((group) => group.flatMap(({ step }) => (step.captured && isQuick(step.captured) ? step : [])));
 }
 
 export const contentOf = ({ node, target, body }: Captured): string => `${node} ${target} ${body}`;
@@ -245,7 +247,7 @@ function readsAround(history: History, write: Noted, isRead: IsQuery): Addressed
   );
   const distinct = Map.groupBy(nearest, ({ captured }) => contentOf(captured));
   return [...distinct.values()]
-    .flatMap(([one]) => (one && addressOf(one) !== null ? one.captured : []))
+    .flatMap(([noted]) => (noted && addressOf(noted) !== null ? noted.captured : []))
     .slice(0, READS_MAX)
     .map(requestOf);
 }
@@ -273,7 +275,7 @@ const pagesBefore = (history: History, write: Noted): string[] =>
 const laterStatesOf = (steps: readonly Step[], step: Step): number[] =>
   steps
     .slice(steps.indexOf(step) + 1)
-    .flatMap(({ changed, stateAfter }) => (changed.some((one) => step.changed.includes(one)) && stateAfter) || [])
+    .flatMap(({ changed, stateAfter }) => (changed.some((place) => step.changed.includes(place)) && stateAfter) || [])
     .slice(0, LATER_STATES_MAX);
 
 /** The tables whose rows the smoke test edits or deletes, and to which something between two of its writes has added one. */
@@ -309,7 +311,7 @@ export function writesOf({ steps, reads }: Steps, choice: Choice, storingReads: 
   const whole = historyOf([...steps, ...reads.values()], history);
   // A refreshed token is no record, of which another client could have its own.
   const refreshes = new Set(
-    history.filter((one) => isRefresh(one) && accountOf(whole, one) && !isAuthenticated(one.captured)),
+    history.filter((noted) => isRefresh(noted) && accountOf(whole, noted) && !isAuthenticated(noted.captured)),
   );
   const recordTables = recordTablesIn(steps);
   const rewritten = [...new Set(steps.flatMap((step) => step.rewritten ?? []))];
@@ -317,12 +319,12 @@ export function writesOf({ steps, reads }: Steps, choice: Choice, storingReads: 
     .filter(({ shown }) => shown !== null)
     .map(({ step, shown }, index): LearnedWrite => {
       const { captured, state, sentMs = 0, appended, appendedBefore = [], keptColumns = [] } = step;
-      const position = history.findIndex((one) => one.captured === captured);
+      const position = history.findIndex((request) => request.captured === captured);
       const noted = addressIn(captured) === null ? undefined : history[position];
       const suppliers = history
         .slice(0, position)
         .slice(-SUPPLIERS_MAX)
-        .filter((one) => !refreshes.has(one));
+        .filter((request) => !refreshes.has(request));
       const template = noted ? { ...templateOf(noted, suppliers, () => true), noted, history: whole } : null;
       return {
         label: shown ?? '',

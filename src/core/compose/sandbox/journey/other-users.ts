@@ -48,11 +48,11 @@ type IsOwn = (earlier: Noted) => boolean;
 
 /** `repeated` and the pages and refreshes among `requests` that give them tokens. The write is the last of them. */
 function stepsOf(requests: readonly Noted[], repeated: readonly Noted[]): Step[] {
-  const all = requests.flatMap((one) => (isLogin(one) ? (isRefresh(one) ? asWrite(one) : []) : one));
+  const all = requests.flatMap((noted) => (isLogin(noted) ? (isRefresh(noted) ? asWrite(noted) : []) : noted));
   const steps = repeated.flatMap((root) =>
-    chainOf(all, root, 'values', (one) => repeated.includes(one) || isRefresh(one)),
+    chainOf(all, root, 'values', (noted) => repeated.includes(noted) || isRefresh(noted)),
   );
-  return all.flatMap((one) => steps.find(({ noted }) => noted === one) ?? []);
+  return all.flatMap((request) => steps.find(({ noted }) => noted === request) ?? []);
 }
 
 /** A login in the smoke test's session would end it, or give it to another user. */
@@ -79,9 +79,9 @@ function newUserOf(
   { grants, answers, lookups } = UNINVITED,
 ): OtherUser[] {
   if (signUp === undefined) return [];
-  const suppliers = new Map([login ?? [], lookups].flat().map((one) => [one, asWrite(one)]));
+  const suppliers = new Map([login ?? [], lookups].flat().map((noted) => [noted, asWrite(noted)]));
   const entering = login && suppliers.get(login);
-  const all = [...history.keys()].map((one) => suppliers.get(one) ?? one);
+  const all = [...history.keys()].map((noted) => suppliers.get(noted) ?? noted);
   const steps = withForeign(grants, stepsOf(all, [signUp, ...suppliers.values(), ...grants, ...answers, ...repeated]));
   // A sign-up that logs the user in leaves no login form to fill.
   const loggedOut = steps.map((step) => (step.noted === signUp ? { ...step, endsSession: true } : step));
@@ -108,24 +108,24 @@ function loggedInUsersOf(history: History, login: Noted, repeated: readonly Note
   const all = [...history.keys()];
   // A sign-up may begin a session by itself, so that its user never logs in.
   const signUps = all.filter(
-    (one) => createsAccount(one) && !all.some((other) => logsIn(other) && isLoginOf(one, other)),
+    (noted) => createsAccount(noted) && !all.some((candidate) => logsIn(candidate) && isLoginOf(noted, candidate)),
   );
-  const others = new Map([...all.filter(logsIn), ...signUps].map((one) => [nameIn(one), one]));
-  others.delete(nameIn(login));
+  const accounts = new Map([...all.filter(logsIn), ...signUps].map((noted) => [nameIn(noted), noted]));
+  accounts.delete(nameIn(login));
   const passwords = passwordsIn(login.captured);
   // A password may have any name.
   const secrets =
     passwords.length > 0
       ? [...nameFieldOf(plainStep(login)), ...passwords]
       : fieldsIn(login.captured).filter(({ name }) => !isToken(name));
-  const isNamedIn = (other: Noted): boolean =>
-    nameFieldOf(plainStep(login)).every(({ name }) => fieldsIn(other.captured).some((field) => field.name === name));
-  return [...others.values()]
+  const isNamedIn = (account: Noted): boolean =>
+    nameFieldOf(plainStep(login)).every(({ name }) => fieldsIn(account.captured).some((field) => field.name === name));
+  return [...accounts.values()]
     .filter(isNamedIn)
     .slice(0, KNOWN_USERS_MAX)
-    .map((other) => {
+    .map((account) => {
       const valueOf = ({ name, value }: BodyField): string =>
-        fieldsIn(other.captured).find((field) => field.name === name)?.value ?? value;
+        fieldsIn(account.captured).find((field) => field.name === name)?.value ?? value;
       const body = replaceFields(login.captured.body, secrets, valueOf);
       const entering = asWrite({ ...login, captured: { ...login.captured, body } });
       const steps = stepsOf(all.with(all.indexOf(login), entering), [entering, ...repeated]);
@@ -161,7 +161,9 @@ function keyReader(history: History, { captured }: Noted, account: Account | nul
   if (keys.length > 0 || account !== null)
     return (request) => keys.map(([name]) => headerOf(request, name.toLowerCase())).join('');
   const anonymous = new Map(
-    [...history.keys()].flatMap((one) => (isLogin(one) || isRefresh(one) ? [] : cookiesOf(one.captured.response))),
+    [...history.keys()].flatMap((noted) =>
+      isLogin(noted) || isRefresh(noted) ? [] : cookiesOf(noted.captured.response),
+    ),
   );
   const names = [...parseCookies(headerOf(captured, 'cookie')).keys()].filter((name) => !anonymous.has(name));
   return (request) => names.map((name) => parseCookies(headerOf(request, 'cookie')).get(name)).join('');
@@ -178,12 +180,14 @@ function userWith(history: History, write: Step, valueOf: (header: string) => st
 
 /** Each sends the write with the credentials of an earlier or later request that has another key. */
 function keyedUsersOf(history: History, write: Step, keyOf: (request: Captured) => string): OtherUser[] {
-  const others = new Map(acceptedIn(history).map((captured) => [keyOf(captured), captured]));
-  for (const key of ['', keyOf(write.noted.captured)]) others.delete(key);
+  const accepted = new Map(acceptedIn(history).map((captured) => [keyOf(captured), captured]));
+  for (const key of ['', keyOf(write.noted.captured)]) accepted.delete(key);
   const credentials = new Map(credentialsOf(write.captured));
-  return [...others.values()]
+  return [...accepted.values()]
     .slice(0, KNOWN_USERS_MAX)
-    .map((other) => userWith(history, write, (name) => credentials.has(name) && headerOf(other, name.toLowerCase())));
+    .map((exchange) =>
+      userWith(history, write, (name) => credentials.has(name) && headerOf(exchange, name.toLowerCase())),
+    );
 }
 
 /**
@@ -191,18 +195,21 @@ function keyedUsersOf(history: History, write: Step, keyOf: (request: Captured) 
  * The id of a request or an event is used only once, and that of a created record is replaced as any other.
  */
 function namedUsersOf(history: History, write: Step): OtherUser[][] {
-  return write.captured.headers.flatMap(([name, own]) => {
-    const values = acceptedIn(history).flatMap((one) => headerOf(one, name.toLowerCase()) || []);
-    const isReused = /-id$/i.test(name) && values.filter((one) => one === own).length > 1 && !DISTINCTIVE.test(own);
-    if (own.includes(CARRIED) || !(USER_HEADER.test(name) || isReused)) return [];
-    const others = new Set([
+  return write.captured.headers.flatMap(([name, sentValue]) => {
+    const values = acceptedIn(history).flatMap((captured) => headerOf(captured, name.toLowerCase()) || []);
+    const isReused =
+      /-id$/i.test(name) && values.filter((value) => value === sentValue).length > 1 && !DISTINCTIVE.test(sentValue);
+    if (sentValue.includes(CARRIED) || !(USER_HEADER.test(name) || isReused)) return [];
+    const otherValues = new Set([
       ...values,
-      ...(USER_HEADER.test(name) && /^\d{1,9}$/.test(own) ? [String(Number(own) + 1)] : []),
+      ...(USER_HEADER.test(name) && /^\d{1,9}$/.test(sentValue) ? [String(Number(sentValue) + 1)] : []),
     ]);
-    others.delete(own);
-    if (others.size === 0 && !USER_HEADER.test(name)) return [];
+    otherValues.delete(sentValue);
+    if (otherValues.size === 0 && !USER_HEADER.test(name)) return [];
     return [
-      [...others].slice(0, KNOWN_USERS_MAX).map((value) => userWith(history, write, (one) => one === name && value)),
+      [...otherValues]
+        .slice(0, KNOWN_USERS_MAX)
+        .map((value) => userWith(history, write, (header) => header === name && value)),
     ];
   });
 }
@@ -213,15 +220,15 @@ function namedUsersOf(history: History, write: Step): OtherUser[][] {
  */
 function accountUsersOf(history: History, write: Noted, account: Account, choices: readonly IsOwn[]): OtherUser[] {
   const all = [...history.keys()];
-  const own = all
+  const userSteps = all
     .slice(0, all.indexOf(write))
     .filter(
-      (one) =>
-        one.kind === 'write' &&
-        choices.some((isOwn) => isOwn(one)) &&
-        userOf(accountOf(history, one)) === userOf(account),
+      (noted) =>
+        noted.kind === 'write' &&
+        choices.some((isOwn) => isOwn(noted)) &&
+        userOf(accountOf(history, noted)) === userOf(account),
     );
-  const chains = [[], ...choices.map((isOwn) => own.filter(isOwn))].map((steps) => [...steps, write]);
+  const chains = [[], ...choices.map((isOwn) => userSteps.filter(isOwn))].map((steps) => [...steps, write]);
   const distinct = chains.filter(({ length }, index) => length !== chains[index - 1]?.length);
   const invitation = invitationOf(history, write, account);
   return [

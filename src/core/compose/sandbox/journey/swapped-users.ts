@@ -23,8 +23,8 @@ function senderOf(history: History, noted: Noted): Noted | string {
 
 /** The id of the row that one of `steps` has added to the same table, as a founder's membership is added with the team. */
 function counterpartOf({ source, path }: Step['carried'][number], steps: readonly Noted[]): string | undefined {
-  const valueIn = (one: Noted | undefined): string | undefined =>
-    one && valueAt(valuesIn(one.captured.response), path)?.value;
+  const valueIn = (noted: Noted | undefined): string | undefined =>
+    noted && valueAt(valuesIn(noted.captured.response), path)?.value;
   const named = valueIn(source);
   const places = (source.records?.created ?? []).flatMap(({ place, id }) => (id === named ? place : []));
   return (
@@ -45,9 +45,10 @@ const namesOf = (user: Noted | string): string[] =>
       ];
 
 /** A request that names only its own user stays as it is. */
-function withNamesSwapped(request: Captured, theirs: readonly string[], own: readonly string[]): Captured {
+function withNamesSwapped(request: Captured, theirs: readonly string[], senderNames: readonly string[]): Captured {
   const [segments, fields] = [request.target.split('/'), fieldsIn(request)];
-  const swap = (text: string): string => (text && (own[theirs.indexOf(text)] ?? theirs[own.indexOf(text)])) || text;
+  const swap = (text: string): string =>
+    (text && (senderNames[theirs.indexOf(text)] ?? theirs[senderNames.indexOf(text)])) || text;
   if (![...segments, ...fields.map(({ value }) => value)].some((text) => text !== '' && theirs.includes(text)))
     return request;
   const named = fields.filter(({ value }) => swap(value) !== value);
@@ -59,27 +60,29 @@ function withNamesSwapped(request: Captured, theirs: readonly string[], own: rea
 }
 
 export function swappedUsers(history: History, write: Step): Captured[] {
-  const all = [...history.keys()].filter((one) => one.captured.status < 400 && !logsIn(one));
-  const senders = Map.groupBy(all, (one) => senderOf(history, one));
+  const all = [...history.keys()].filter((noted) => noted.captured.status < 400 && !logsIn(noted));
+  const senders = Map.groupBy(all, (noted) => senderOf(history, noted));
   const user = senderOf(history, write.noted);
-  const isEarlier = (one: Noted): boolean => one.captured.startUs < write.captured.startUs;
-  const own = (senders.get(user) ?? []).filter(isEarlier);
-  const swapped = [...senders].flatMap(([other, steps]) => {
-    const sent = steps.filter((one) => !createsAccount(one) && identityOf(one.captured).length > 0);
+  const isEarlier = (noted: Noted): boolean => noted.captured.startUs < write.captured.startUs;
+  const userSteps = (senders.get(user) ?? []).filter(isEarlier);
+  const swapped = [...senders].flatMap(([partner, steps]) => {
+    const sent = steps.filter((noted) => !createsAccount(noted) && identityOf(noted.captured).length > 0);
     const session = sent.findLast(isEarlier) ?? sent[0];
-    if (user === '' || other === user || session === undefined) return [];
-    const carried = write.carried.map((one) => {
-      const isTheirs = steps.includes(one.source);
+    if (user === '' || partner === user || session === undefined) return [];
+    const carried = write.carried.map((value) => {
+      const isTheirs = steps.includes(value.source);
       // A transfer names an account of each.
-      const twins = own.includes(one.source)
-        ? steps.filter((step) => step.label === one.source.label && write.carried.some(({ source }) => source === step))
+      const twins = userSteps.includes(value.source)
+        ? steps.filter(
+            (step) => step.label === value.source.label && write.carried.some(({ source }) => source === step),
+          )
         : [];
-      const id = counterpartOf(one, isTheirs ? own : twins);
-      return id === undefined ? one : { ...one, encode: () => one.encode(id) };
+      const id = counterpartOf(value, isTheirs ? userSteps : twins);
+      return id === undefined ? value : { ...value, encode: () => value.encode(id) };
     });
     const filled = fillTemplate({ ...write, carried }, (source) => source.captured.response);
     if (filled === null) return [];
-    const { target, body } = withNamesSwapped(filled, namesOf(other), namesOf(user));
+    const { target, body } = withNamesSwapped(filled, namesOf(partner), namesOf(user));
     if (target === write.noted.captured.target && body === write.noted.captured.body) return [];
     const rest = filled.headers.filter((header) => !identityOf(filled).includes(header));
     return { ...filled, target, body, headers: [...rest, ...identityOf(session.captured)] };

@@ -125,8 +125,8 @@ export class Writes {
   }
 
   /** How many ids the next experiment with these writes must skip. */
-  idsToSkip(some: readonly number[]): number {
-    const needsFresh = some.some((write) => this.withFreshIds.has(this.#entries[write]?.parent ?? write));
+  idsToSkip(writes: readonly number[]): number {
+    const needsFresh = writes.some((write) => this.withFreshIds.has(this.#entries[write]?.parent ?? write));
     return needsFresh ? (this.#skippedIds += IDS_PER_EXPERIMENT) : 0;
   }
 
@@ -149,7 +149,7 @@ export class Writes {
   /** When the smoke test sent the write, and the next one. */
   spanOf(write: number): [sentMs: number, nextMs: number] {
     const { sentMs = Infinity } = this.learned[write] ?? {};
-    return [sentMs, Math.min(...this.learned.map((one) => one.sentMs ?? 0).filter((atMs) => atMs > sentMs))];
+    return [sentMs, Math.min(...this.learned.map((learned) => learned.sentMs ?? 0).filter((atMs) => atMs > sentMs))];
   }
 
   overtakersOf(write: number): readonly ServiceEdge[] {
@@ -196,15 +196,15 @@ export class Writes {
     this.#isInterrupted = isInterruption(plan);
     [this.#prepared, this.#sent, this.#start] = [new Map(), [], write];
     let [first, settleMs]: [Prepared | null, number | null] = [null, null];
-    for (const one of new Set([write, ...sent])) {
-      const { copy, settleMs: ownMs = 0 } = this.#entries[one] ?? {};
-      const { template } = this.learned[one] ?? {};
+    for (const involved of new Set([write, ...sent])) {
+      const { copy, settleMs: ownMs = 0 } = this.#entries[involved] ?? {};
+      const { template } = this.learned[involved] ?? {};
       // The second write of a pair acts on the records of the first.
-      if (one !== write && template && (settleMs !== null || copy?.steps.length)) {
-        if (settleMs !== null) this.#prepared.set(one, first?.adapt?.(template));
+      if (involved !== write && template && (settleMs !== null || copy?.steps.length)) {
+        if (settleMs !== null) this.#prepared.set(involved, first?.adapt?.(template));
       } else if (copy !== undefined) {
         const prepared = await this.prepare(copy);
-        this.#prepared.set(one, prepared?.request);
+        this.#prepared.set(involved, prepared?.request);
         first ??= prepared;
         if (copy.steps.length > 0) settleMs = Math.max(settleMs ?? 0, ownMs);
       }
@@ -231,14 +231,16 @@ export class Writes {
     write: number,
     { request, isRetry = false }: { request?: AddressedRequest; isRetry?: boolean } = {},
   ): Promise<{ response: Experiment['responses'][number]; issued: string[] }> {
-    const isFirst = write === this.#start && this.#sent.every((one) => one.write !== write);
+    const isFirst = write === this.#start && this.#sent.every((earlier) => earlier.write !== write);
     const { parent = write, successes = [], alsoNormal = [] } = this.#entries[write] ?? {};
     const second = request || isFirst ? undefined : this.#entries[this.#start]?.renew;
-    const renew = second ?? this.sessions.findLast((one) => one.write === parent)?.renew;
-    const chosen = Promise.resolve(request ?? this.#requestOf(write)).then((one) => (one && renew ? renew(one) : one));
+    const renew = second ?? this.sessions.findLast((session) => session.write === parent)?.renew;
+    const chosen = Promise.resolve(request ?? this.#requestOf(write)).then((plain) =>
+      plain && renew ? renew(plain) : plain,
+    );
     const [exchange, startMs] = [{ write }, this.#host.clock.now()];
     this.#sent.push(exchange);
-    const pending = chosen.then((one) => (one ? this.fetch(one, isRetry ? 1 : THROTTLED_ATTEMPTS) : null));
+    const pending = chosen.then((renewed) => (renewed ? this.fetch(renewed, isRetry ? 1 : THROTTLED_ATTEMPTS) : null));
     this.#responses.set(write, pending);
     const response = await pending;
     this.failing.add(parent);
@@ -246,8 +248,9 @@ export class Writes {
     const [original = response] = successes;
     const hasText = this.#expected.every((text) => !holds(original, text) || holds(response, text));
     const result = compareResponse(response, [...successes, ...alsoNormal]);
-    const others = this.#isInterrupted ? [] : (this.#otherSuccesses.get(parent) ?? []);
-    const isAcknowledged = hasText && (result !== 'failed' || others.some((one) => areAlike(response, one)));
+    const otherSuccesses = this.#isInterrupted ? [] : (this.#otherSuccesses.get(parent) ?? []);
+    const isAcknowledged =
+      hasText && (result !== 'failed' || otherSuccesses.some((success) => areAlike(response, success)));
     if (hasText && result !== 'failed' && successes.length < SUCCESSES_MAX) successes.push(response);
     if (isAcknowledged) this.failing.delete(parent);
     // A second request may succeed by a shortcut.
@@ -263,7 +266,7 @@ export class Writes {
     const write = this.#sent.at(-1)?.write ?? 0;
     const [response, parent] = [await this.#responses.get(write), this.#entries[write]?.parent ?? write];
     const known = this.#otherSuccesses.get(parent) ?? [];
-    if (!response || compareResponse(response, []) === 'failed' || known.some((one) => areAlike(response, one)))
+    if (!response || compareResponse(response, []) === 'failed' || known.some((success) => areAlike(response, success)))
       return false;
     this.#otherSuccesses.set(parent, [...known, response]);
     return true;
@@ -347,7 +350,7 @@ export class Writes {
 
   /** Null if no response arrives. */
   async fetch(request: AddressedRequest, attempts = THROTTLED_ATTEMPTS): Promise<HttpResponse | null> {
-    const { spec } = this.sessions.reduceRight((one, { renew }) => renew(one), request);
+    const { spec } = this.sessions.reduceRight((renewed, { renew }) => renew(renewed), request);
     for (let attempt = 1; ; attempt += 1) {
       const response = await this.#host.send(new AddressedRequest(spec, request.target));
       if (response?.status !== 429 || attempt >= attempts) return response;

@@ -52,7 +52,7 @@ export async function watchPolls(
   const slowPolls = (): Map<string, string> => slowlyPolled(setting, idle, startMs, clock.now());
   // Only a second period tells a slow poll from such a job.
   if (slowPolls().size > 0) idle = idle.concat(await watch(watcher, SLOW_PERIOD_MS));
-  for (const one of idle) smoke.push(one);
+  for (const timed of idle) smoke.push(timed);
   const slow = slowPolls();
   const known = new Set([...gates.background, ...slow.keys()]);
   return { polls, late: { polls: slow, writes: lateWritesIn(setting, smoke, known), jobs: jobWritesIn(smoke, known) } };

@@ -70,7 +70,7 @@ export class CallLog {
   recordedIn({ action, write, sent }: ExperimentPlan): ExperimentCall[] {
     return this.since(0).filter((call) => {
       if (isWrite(call)) return true;
-      if (action === undefined) return sent.length < 2 || sent.every((one) => one === write);
+      if (action === undefined) return sent.length < 2 || sent.every((sentWrite) => sentWrite === write);
       if (action.type === 'error' && !call.isJob) return true;
       if (action.isRead && callKey(call) === callKey(action.point)) return true;
       return action.isRetried && call.role === 'read' && this.#bench.setting.keyStores.includes(call.to);

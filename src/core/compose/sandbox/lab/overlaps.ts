@@ -31,12 +31,12 @@ export class Overlap implements Schedule {
   }
 
   async run(): Promise<Response[]> {
-    const [one = 0, other = 0] = this.#trial.plan.sent;
-    if (this.#action.type === 'read-during') return [await this.#sendBesideReads(one)];
-    if (this.#action.job) return this.#sendOverJob(one, other);
+    const [firstWrite = 0, secondWrite = 0] = this.#trial.plan.sent;
+    if (this.#action.type === 'read-during') return [await this.#sendBesideReads(firstWrite)];
+    if (this.#action.job) return this.#sendOverJob(firstWrite, secondWrite);
     const responses = await (this.#action.isAtOnce
-      ? this.#sendInStep(one, other)
-      : this.#during(one, () => this.#trial.send(other)));
+      ? this.#sendInStep(firstWrite, secondWrite)
+      : this.#during(firstWrite, () => this.#trial.send(secondWrite)));
     // A second request that ends without a response may never have reached the application.
     this.#trial.isInForce &&= this.#trial.isBlocked || responses[1].status !== null;
     return responses;
@@ -54,24 +54,24 @@ export class Overlap implements Schedule {
   }
 
   /** The delay keeps both in step. Served in turn, their responses would be at least that far apart. */
-  #sendInStep(one: number, other: number): Promise<[Response, Response]> {
+  #sendInStep(firstWrite: number, secondWrite: number): Promise<[Response, Response]> {
     const trial = this.#trial;
     const { gates, services, setting } = trial.bench;
     const callers = services.nodesOf(this.#action.point.from);
     const stores = setting.keyStores.flatMap((name) => services.nodesOf(name));
     return gates.delay(callers, stores, IN_STEP_MS, async () => {
-      const responses = await this.#during(one, () => trial.send(other));
+      const responses = await this.#during(firstWrite, () => trial.send(secondWrite));
       const [firstMs = 0, secondMs = Infinity] = trial.respondedMs;
       trial.isInForce ||= callers.length > 0 && !trial.hasFailed && secondMs - firstMs < IN_STEP_MS;
       return responses;
     });
   }
 
-  /** Lets the job of `one` end while `other` is held, or earlier if that waits for the job's lock. */
-  async #sendOverJob(one: number, other: number): Promise<Response[]> {
+  /** Lets the job of `firstWrite` end while `secondWrite` is held, or earlier if that waits for the job's lock. */
+  async #sendOverJob(firstWrite: number, secondWrite: number): Promise<Response[]> {
     const { bench, job, timing } = this.#trial;
     const { gates, setting, clock } = bench;
-    const first = this.#trial.send(one);
+    const first = this.#trial.send(firstWrite);
     await this.#trial.untilReached(first, job);
     const unblock = async (): Promise<void> => {
       for (; !job.isReleased; await clock.sleep(POLL_MS)) if (await stallOf(bench, STALLED_MS)) job.release();
@@ -81,7 +81,7 @@ export class Overlap implements Schedule {
       do await clock.sleep(POLL_MS);
       while (gates.stallIn(setting.stores).ms < Math.min(timing.jobsMs, STALLED_MS / 2));
     };
-    const [response, [second]] = await Promise.all([first, this.#during(other, endJob), unblock()]);
+    const [response, [second]] = await Promise.all([first, this.#during(secondWrite, endJob), unblock()]);
     return [response, second];
   }
 

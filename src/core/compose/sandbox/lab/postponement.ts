@@ -38,9 +38,11 @@ export class Postponement {
       Math.max(SUSPICION_MS, jobsEndMs(normal, experiment)),
     ];
     if (ms - shortMs < SAVING_MS_MIN || !isInterruption(experiment) || usesBroker(normal)) return null;
+    // A wait that has got its turn keeps it.
+    if (experiment.waitedMs > shortMs + RETRY_MS) return null;
     const canRestart = this.#bench.services.nodesOf(from).length > 0 && !this.#slowStarters.has(from);
     if (!canRestart && mayRetryInMemory(experiment)) return null;
-    return this.#queue.isOvertaken({ rank: rankOf(draft), ms }) ? shortMs : null;
+    return this.#queue.isOvertaken({ rank: rankOf(draft), ms: ms - experiment.waitedMs }) ? shortMs : null;
   }
 
   /** Resolves when it is the experiment's turn again. `settle` waits until the application works. */

@@ -20,8 +20,8 @@ export function orderOf(
     .filter(({ call }) => isWrite(call) || changes.some(({ table }) => uses(call, table)))
     .toSorted((a, b) => a.atMs - b.atMs);
   const [before, later] = [shown.slice(0, shown.indexOf(held)), shown.slice(shown.indexOf(held) + 1)];
-  const stepsOf = (some: SeenCall[], side?: 1 | 2) =>
-    some.flatMap(({ call: { to, command } }) => (command === null ? [] : { to, command, ...(side && { side }) }));
+  const stepsOf = (seenCalls: SeenCall[], side?: 1 | 2) =>
+    seenCalls.flatMap(({ call: { to, command } }) => (command === null ? [] : { to, command, ...(side && { side }) }));
   return [
     ...stepsOf(before, 1),
     ...stepsOf(

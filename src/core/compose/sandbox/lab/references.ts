@@ -59,21 +59,23 @@ export class References {
       : experiments.normalOf(suspect.write).repeats;
     const gapMs = (references[0]?.endMs ?? 0) + REPEAT_GAP_MS - bench.clock.now();
     await bench.clock.sleep(Math.max(0, gapMs));
-    for (const [{ write = 0, sent = [] } = {}, ...same] of Map.groupBy(references, (one) => String(one.sent)).values())
-      if (same.length + 1 < runs) await this.#tester.refer({ write, sent });
+    for (const [{ write = 0, sent = [] } = {}, ...rest] of Map.groupBy(references, (experiment) =>
+      String(experiment.sent),
+    ).values())
+      if (rest.length + 1 < runs) await this.#tester.refer({ write, sent });
   }
 
   /** Any request may count itself, note its address in the session, or begin one in a file. A read from the same state shows that. */
   async #readInPlaceOf(suspect: Experiment): Promise<void> {
     const { experiments, bench } = this.#context;
     const [{ write }, normal] = [suspect, experiments.normalOf(suspect.write)];
-    const areUpdates = (some: readonly { op: string; store: string }[]): boolean =>
-      some.length > 0 && some.every(({ op, store }) => op === 'update' || (op === 'insert' && store === FILES));
+    const areUpdates = (rows: readonly { op: string; store: string }[]): boolean =>
+      rows.length > 0 && rows.every(({ op, store }) => op === 'update' || (op === 'insert' && store === FILES));
     const mayBeRead = [normal.compared(suspect.changes), experiments.judge(suspect).differences].some(areUpdates);
     if (!mayBeRead || experiments.readsInPlaceOf(write).length > 0) return;
     // A POST that does the bookkeeping is no query.
-    const inert = bench.writes.learned.flatMap(({ changed, original }, one) =>
-      one > write && original && changed.length === 0 ? original.request : [],
+    const inert = bench.writes.learned.flatMap(({ changed, original }, candidate) =>
+      candidate > write && original && changed.length === 0 ? original.request : [],
     );
     // A public page uses no session.
     for (const request of [...bench.writes.ownReadsOf(write), ...inert.slice(0, 1)]) {

@@ -111,7 +111,7 @@ export class Tester {
       duplicateStatus,
       areComplete: (sent, calls) =>
         areComplete(
-          sent.map((one) => experiments.normalOf(one)),
+          sent.map((sentWrite) => experiments.normalOf(sentWrite)),
           calls,
         ),
       runWorkers: async (draft, seen) => this.#needsWorkers(draft) && this.workers.run(seen).then(() => true),
@@ -176,7 +176,7 @@ export class Tester {
   /** Before a write is tested again, together with its late job. */
   forget(write: number): void {
     this.#context.record({ type: 'write-relearned', write, hasLateJob: true });
-    this.#confirmed = this.#confirmed.filter((one) => one.write !== write);
+    this.#confirmed = this.#confirmed.filter((confirmed) => confirmed.write !== write);
     this.#waits.forget();
   }
 
@@ -230,7 +230,7 @@ export class Tester {
   async wasLoggedOut(sent: readonly number[]): Promise<boolean> {
     const { experiments, bench } = this.#context;
     const known = bench.writes.sessions.length;
-    for (const write of new Set(sent.map((one) => experiments.parentOf(one)))) await this.#recover(write);
+    for (const write of new Set(sent.map((sentWrite) => experiments.parentOf(sentWrite)))) await this.#recover(write);
     return bench.writes.sessions.length > known;
   }
 
@@ -292,8 +292,10 @@ export class Tester {
   /** Whether the report already has all that is wrong with it. */
   #isListed(experiment: Experiment): boolean {
     const { experiments } = this.#context;
-    const own = this.#confirmed.filter(({ check }) => check === checkOf(experiments, experiment));
-    return experiments.causesOf(experiment).every((cause) => own.some((one) => isSameSighting(cause, one.cause)));
+    const ofCheck = this.#confirmed.filter(({ check }) => check === checkOf(experiments, experiment));
+    return experiments
+      .causesOf(experiment)
+      .every((cause) => ofCheck.some((confirmed) => isSameSighting(cause, confirmed.cause)));
   }
 
   /** A fault can miss its call by chance, or because an earlier experiment has left a service stuck. */

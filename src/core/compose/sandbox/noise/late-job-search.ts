@@ -44,7 +44,7 @@ export class LateJobSearch {
     const sentMs = bench.writes.learned[write]?.sentMs ?? 0;
     const tables = new Set(experiments.normalOf(write).effect.map(({ table }) => table));
     return this.#late
-      .flatMap((one) => (mayFollow(sentMs, one) ? one.call : []))
+      .flatMap((timed) => (mayFollow(sentMs, timed) ? timed.call : []))
       .filter((call) => jobs.has(callKey(call)) || tables.has(tableOf(call)))
       .filter((call) => !background.has(callKey(call)) && !this.#timers.has(callKey(call)));
   }

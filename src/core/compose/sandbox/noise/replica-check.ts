@@ -43,7 +43,8 @@ export class ReplicaCheck {
     const alone = new Set(experiments.normalOf(write).calls.map(callKey));
     if (failure !== null || !shared.some((call) => alone.has(callKey(call))))
       return failure ?? message('resilience.write.untested.alone', { names });
-    if (held.every((one) => experiments.causesOf(one).length === 0)) return this.startAll().then(() => null);
+    if (held.every((experiment) => experiments.causesOf(experiment).length === 0))
+      return this.startAll().then(() => null);
 
     for (const node of surplus) this.#surplus.add(node);
     const request = experiments.setting.writes[write]?.request ?? '';

@@ -11,6 +11,7 @@ import { pointKey } from '../../resilience/experiments/model/calls.ts';
 import { ARRIVAL_MS } from '../../resilience/experiments/model/times.ts';
 import type { Action, Experiment, ExperimentPlan, Outage } from '../../resilience/recording/experiment-events.ts';
 import type { Round, Task } from '../lab/queue.ts';
+import { hasJobs } from '../../resilience/experiments/noise/steps.ts';
 import type { Context, Tester } from '../lab/tester.ts';
 
 /** Queues `work`, unless the write or the fault is not tested. An error ends the test of that write, and not the run. */
@@ -99,8 +100,10 @@ export class InterruptionChecks {
 
   /** `cuts` resolves when that check has ended. */
   async kill(cuts: Promise<void>): Promise<void> {
-    const task = { round: 'kills', write: this.#write, fault: 'kill' } as const;
-    const kills = killsOf(this.#context.experiments.normalOf(this.#write), this.#canKill);
+    const normal = this.#context.experiments.normalOf(this.#write);
+    // A kill costs a restart, and seldom shows more than a cut, unless it can lose a job.
+    const task = { round: hasJobs(normal) ? 'cuts' : 'kills', write: this.#write, fault: 'kill' } as const;
+    const kills = killsOf(normal, this.#canKill);
     await Promise.all([cuts, ...kills.map((action) => this.#schedule(task, () => this.#deliver(action)))]);
     await this.#schedule(task, () => this.#killFurther());
   }

@@ -102,9 +102,10 @@ describe('long waits', () => {
 
   test('begin in time to end within a limit', async () => {
     const slow = Object.fromEntries(NAMES.map((name) => [`POST /${name}`, adding([name], 2_000)]));
-    const application = { ...beside(forgetful), routes: { ...forgetful.routes, ...slow } };
+    const careless = { ...applicationOf({ steps: ['line'], job: 'resumed' }), loops: {} };
+    const application = { ...beside(careless), routes: { ...careless.routes, ...slow } };
     const findingsAt = async (options: Options) =>
-      findingsOf((await simulate(application, { limitMs: 160_000, ...options })).report).length;
+      findingsOf((await simulate(application, { limitMs: 240_000, ...options })).report).length;
     expect([await findingsAt({ stopsAtMs: undefined }), await findingsAt({})]).toEqual([0, 1]);
   });
 

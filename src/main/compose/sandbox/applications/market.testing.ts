@@ -29,9 +29,9 @@ export function openMarket(
     vi.unstubAllEnvs();
     rmSync(home, { recursive: true, force: true });
   });
-  const openPanel = async (own = home) => {
-    if (!existsSync(path.join(own, 'cache'))) shareCache(own);
-    const panel = await createPanel({ home: own, host: 'web' });
+  const openPanel = async (panelHome = home) => {
+    if (!existsSync(path.join(panelHome, 'cache'))) shareCache(panelHome);
+    const panel = await createPanel({ home: panelHome, host: 'web' });
     const start = panel.handlers['resilience.start'];
     if (!hasTraffic) panel.handlers['resilience.start'] = (input, context) => start({ ...input, faults: [] }, context);
     return panel;

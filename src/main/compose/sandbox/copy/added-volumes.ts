@@ -25,16 +25,16 @@ export async function addedVolumesOf(
 ): Promise<Map<string, DataMount[]>> {
   const added = new Map<string, DataMount[]>();
   for (const { name, hostFolder, mounts } of services) {
-    const folders = (databaseFolders.get(name) ?? []).filter((one) =>
-      mounts.every(({ target: other }) => other !== one),
+    const folders = (databaseFolders.get(name) ?? []).filter((candidate) =>
+      mounts.every(({ target: mounted }) => mounted !== candidate),
     );
     const image = folders.length > 0 ? await target.originals.image(images.get(name)?.name ?? '') : null;
-    const own = folders.map((folder): DataMount => {
+    const databaseMounts = folders.map((folder): DataMount => {
       const source = `${copy.name}-own-${hash('sha256', String([name, folder, image?.layers])).slice(0, 12)}`;
       return { kind: 'volume', source, target: folder, isWritable: true };
     });
-    for (const { source } of own) await target.copies.createVolume(copy, source);
-    added.set(name, host && hostFolder ? hostMountsOf(copy.name, host) : own);
+    for (const { source } of databaseMounts) await target.copies.createVolume(copy, source);
+    added.set(name, host && hostFolder ? hostMountsOf(copy.name, host) : databaseMounts);
   }
   return added;
 }

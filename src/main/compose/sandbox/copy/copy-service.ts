@@ -82,7 +82,7 @@ function withBlockedHosts(failure: unknown, { networks }: ProjectCopy): unknown 
 /** Throws `compose-failed`, to which the application's last error is then added. */
 function checkHostApp({ containers }: ProjectSession, { services, listening }: Survey, late: readonly string[]): void {
   for (const { name } of services.filter(({ hostFolder }) => hostFolder !== undefined)) {
-    const { node = '', container } = containers.find((one) => one.container.service === name) ?? {};
+    const { node = '', container } = containers.find((member) => member.container.service === name) ?? {};
     const problem =
       container?.state !== 'running'
         ? 'has ended'
@@ -261,7 +261,7 @@ export class CopyService {
       const { mounts = [], hostFolder } = survey.services.find(({ name }) => name === container.service) ?? {};
       // It reads the host's files themselves, so nothing says whether they have changed.
       if (hostFolder !== undefined) return { node, file: hostFolder };
-      const file = edits.find((one) => mounts.some(({ kind, source }) => kind === 'folder' && isWithin(one, source)));
+      const file = edits.find((edit) => mounts.some(({ kind, source }) => kind === 'folder' && isWithin(edit, source)));
       return file === undefined || container.state !== 'running'
         ? []
         : { node, file: file.replace(`${survey.place.folder}/`, '') };

@@ -32,19 +32,21 @@ function serversOfHost(): HostFacts['servers'] {
 }
 
 export function hostFactsOf({ folder, env }: HostApp, image: string): HostFacts {
-  const isFolder = (one: string): boolean => existsSync(one) && statSync(one).isDirectory();
+  const isFolder = (entry: string): boolean => existsSync(entry) && statSync(entry).isDirectory();
   const topFolders = readdirSync('/')
     .map((name) => `/${name}`)
-    .flatMap((one) =>
-      isFolder(one) && ![one, realpathSync(one)].some((form) => SYSTEM_FOLDER.test(form))
-        ? [[one, realpathSync(one)] as const]
+    .flatMap((entry) =>
+      isFolder(entry) && ![entry, realpathSync(entry)].some((form) => SYSTEM_FOLDER.test(form))
+        ? [[entry, realpathSync(entry)] as const]
         : [],
     );
   // A package has no Node of its own: Electron cannot run as Node there. Its image is built on the base that it ships.
   const node = findLinuxNode() ?? UNHIDDEN_NODE;
   const needed = [folder, node, env['HOME'] ?? '', ...(env['PATH'] ?? '').split(path.delimiter)]
-    .flatMap((one) => (path.isAbsolute(one) && existsSync(one) ? realpathSync(one) : []))
-    .concat(topFolders.flatMap(([one, real]) => (/^\/(?:usr|etc|opt|var|tmp|home)$/.test(one) ? real : [])));
+    .flatMap((entry) => (path.isAbsolute(entry) && existsSync(entry) ? realpathSync(entry) : []))
+    .concat(
+      topFolders.flatMap(([topFolder, real]) => (/^\/(?:usr|etc|opt|var|tmp|home)$/.test(topFolder) ? real : [])),
+    );
   const mountPoints = readFileSync('/proc/self/mounts', 'utf8')
     .split('\n')
     .map((line) =>
@@ -52,13 +54,15 @@ export function hostFactsOf({ folder, env }: HostApp, image: string): HostFacts 
         String.fromCodePoint(Number.parseInt(octal, 8)),
       ),
     )
-    .filter((one) => one !== '' && !SYSTEM_FOLDER.test(one) && !SEPARATOR.test(one) && isFolder(one));
+    .filter((entry) => entry !== '' && !SYSTEM_FOLDER.test(entry) && !SEPARATOR.test(entry) && isFolder(entry));
   return {
     image,
     node,
     user: `${process.getuid?.()}:${process.getgid?.()}`,
     topFolders: Object.fromEntries(topFolders),
     servers: serversOfHost(),
-    fileSystems: [...new Set(['/', ...mountPoints.filter((point) => needed.some((one) => isWithin(one, point)))])],
+    fileSystems: [
+      ...new Set(['/', ...mountPoints.filter((point) => needed.some((neededFolder) => isWithin(neededFolder, point)))]),
+    ],
   };
 }

@@ -134,7 +134,7 @@ export class ProjectCopy {
     await settleAll([
       this.#copyVolumes(survey, signal),
       createOverlays(survey, { target, copy: this.#record, signal }),
-      ...services.map(async (one) => images.set(one.name, await this.#imageOf(one, survey))),
+      ...services.map(async (service) => images.set(service.name, await this.#imageOf(service, survey))),
     ]);
     const mountPoints = hasSubpaths ? null : this.#mountPoints;
     // Every engine that has subpaths has this too.
@@ -181,10 +181,12 @@ export class ProjectCopy {
     const all = services
       .filter(({ name }) => names.includes(name))
       .flatMap(({ name: service, hostFolder }) => {
-        const own = containers.flatMap((one) => (one.service === service ? one.mounts : []));
-        return (host && hostFolder ? [{ ...hostMountOf(this.name, host, hostFolder), hostFolder }] : own).map(
-          (one) => ({
-            ...one,
+        const serviceMounts = containers.flatMap((container) =>
+          container.service === service ? container.mounts : [],
+        );
+        return (host && hostFolder ? [{ ...hostMountOf(this.name, host, hostFolder), hostFolder }] : serviceMounts).map(
+          (mount) => ({
+            ...mount,
             service,
           }),
         );
@@ -303,9 +305,9 @@ export class ProjectCopy {
     const { originals, copies } = this.#context.target;
     // A service may use the image that another one builds.
     const builder = [name, ...this.#built.keys()].find(
-      (other) =>
-        this.#built.has(other) &&
-        (other === name || (model.image && original.model.services[other]?.image === model.image)),
+      (candidate) =>
+        this.#built.has(candidate) &&
+        (candidate === name || (model.image && original.model.services[candidate]?.image === model.image)),
     );
     const wanted = original.isAsRunning && first ? first.imageName : (this.#built.get(builder ?? '') ?? inFile);
     const [current, base] = await Promise.all([originals.image(wanted), first ? originals.imageOf(first) : null]);

@@ -27,7 +27,7 @@ export async function untilReady(
     const [ports, expected] = [session.taps.listeningPorts(node), listening.get(service)];
     if (ports === null) return true;
     const isFixed = (port: number): boolean =>
-      port < EPHEMERAL_PORTS_FROM || facts.ports.some((one) => one.container === port);
+      port < EPHEMERAL_PORTS_FROM || facts.ports.some((declared) => declared.container === port);
     if (expected !== undefined) return expected.some((port) => isFixed(port) && !ports.includes(port));
     return !published.aborted && ports.length === 0 && facts.ports.some(({ protocol }) => protocol === 'tcp');
   };

@@ -70,14 +70,16 @@ export async function removeAbandonedCopies(engine: ContainerEngine): Promise<vo
   await Promise.allSettled(abandoned.map((copy) => restoreForOther(target, copy, 'earlier')));
 }
 
-/** Throws `run-in-progress` if the project has a copy other than `own`. */
+/** Throws `run-in-progress` if the project has a copy other than `ownCopies`. */
 export async function checkNotCopied(
   engine: ContainerEngine,
   project: string,
-  own: readonly string[] = [],
+  ownCopies: readonly string[] = [],
 ): Promise<void> {
   const copies = engine.helpers === undefined ? [] : await copyEngine(engine).copies.list();
-  if (copies.some(({ name, original, keptFor }) => keptFor !== null && original === project && !own.includes(name)))
+  if (
+    copies.some(({ name, original, keptFor }) => keptFor !== null && original === project && !ownCopies.includes(name))
+  )
     throw new OrreryError('run-in-progress', { what: `A test on a copy of ${project}` });
 }
 
@@ -85,7 +87,7 @@ export async function checkNotCopied(
 export async function restoreAfterKill(engine: ContainerEngine, name: string): Promise<void> {
   const target = copyEngine(engine);
   const restore = async (ending: Ending): Promise<void> => {
-    const copy = (await target.copies.list()).find((one) => one.name === name);
+    const copy = (await target.copies.list()).find((listed) => listed.name === name);
     if (copy !== undefined && copy.keptFor !== 'restore') await restoreForOther(target, copy, ending);
   };
   await restore('killed').catch(() => undefined);

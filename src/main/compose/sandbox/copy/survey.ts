@@ -109,16 +109,19 @@ async function readFiles(
 
 /** `leftOut` has a note for each service that reaches the host, and that no other needs. */
 function servicesToCopy(original: Original): { services: CopiedService[]; leftOut: ResilienceMessage[] } {
-  const all = copiedServices(original).map((one) => ({ ...one, mounts: one.mounts.map(resolveFolder) }));
-  const accessOf = (one: CopiedService): ResilienceMessage[] => [...hostAccessOf(one), ...specialFiles(one)];
+  const all = copiedServices(original).map((service) => ({ ...service, mounts: service.mounts.map(resolveFolder) }));
+  const accessOf = (service: CopiedService): ResilienceMessage[] => [
+    ...hostAccessOf(service),
+    ...specialFiles(service),
+  ];
   const dispensable = dispensableAmong(
     all,
-    all.filter((one) => accessOf(one).length > 0),
+    all.filter((service) => accessOf(service).length > 0),
   );
-  const services = all.filter((one) => !dispensable.includes(one));
-  const leftOut = dispensable.map((one) => {
-    const { setting, source } = accessOf(one)[0]?.values ?? {};
-    return message('resilience.copy.left-out', { service: one.name, what: String(setting ?? source) });
+  const services = all.filter((service) => !dispensable.includes(service));
+  const leftOut = dispensable.map((service) => {
+    const { setting, source } = accessOf(service)[0]?.values ?? {};
+    return message('resilience.copy.left-out', { service: service.name, what: String(setting ?? source) });
   });
   return { services, leftOut };
 }
@@ -134,7 +137,7 @@ async function examine(
     kind === 'volume'
       ? original.volumes.some(({ name }) => name === source)
       : statOf(source) !== undefined ||
-        original.containers.filter(isUp).some(({ mounts }) => mounts.some((one) => one.source === source));
+        original.containers.filter(isUp).some(({ mounts }) => mounts.some((mount) => mount.source === source));
   // A refused project may mount the whole host, which would take long to measure.
   const copied =
     refusals.length > 0
@@ -152,7 +155,7 @@ async function examine(
     target.copier({ kind: 'measure' }, { sources: present, signal }),
     Promise.all(services.map(async ({ single }) => (single === null ? 0 : target.originals.layerBytes(single.id)))),
     Promise.all(running.filter(hasOwnNetwork).map((container) => socketsOf(container, original, { target, signal }))),
-    Promise.all(running.map(async (one) => [one.id, await processesIn(one, target)] as const)).then(
+    Promise.all(running.map(async (container) => [container.id, await processesIn(container, target)] as const)).then(
       (all) => new Map(all),
     ),
   ]);
@@ -168,12 +171,12 @@ async function examine(
     leftOut,
     refusals: [
       ...refusals,
-      ...sockets.flatMap((one) => (services.some(({ name }) => name === one.service) ? one.refusals : [])),
+      ...sockets.flatMap((socket) => (services.some(({ name }) => name === socket.service) ? socket.refusals : [])),
     ],
   });
   // A port may be that of a program from `exec`, which starts only once the copy is ready.
   const awaited = sockets.filter(({ id }) => processes.get(id)?.execs.length === 0);
-  const listening = new Map(awaited.map((one) => [one.service, one.listening]));
+  const listening = new Map(awaited.map((socket) => [socket.service, socket.listening]));
   const keyStores = running.filter(({ id }) => processes.get(id)?.commandLines.some(isRedis));
   const execs = new Map(
     services.map(({ name, containers: [first] }) => [name, processes.get(first?.id ?? '')?.execs ?? []]),

@@ -4,6 +4,7 @@
  */
 import path from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { STORE_CASES, type Subject } from '#core/compose/sandbox/stores-contract.testing.ts';
 import { PROGRAM_POLL } from '#scripts/test/timeouts.ts';
 import { createPanel } from '../../../app/panel/panel.ts';
 import { localClient } from '../../../shared/command-line/panel-client.ts';
@@ -18,6 +19,18 @@ const redis = (...flags: string[]) => ({
   entrypoint: ['redis-server', '--save', '', '--protected-mode', 'no', ...flags],
 });
 
+async function sessionOf(project: StoreProject): Promise<ProjectSession> {
+  const opening = vi.spyOn(ProjectSession.prototype, 'open');
+  onTestFinished(() => opening.mockRestore());
+  const panel = await createPanel({ home: path.join(project.root, 'home'), host: 'web' });
+  onTestFinished(() => panel.close());
+  const client = localClient(panel.handlers);
+  onTestFinished(() => client.close());
+  await client.call('projects.open', { name: project.name });
+  await awaitReady(client, new AbortController().signal);
+  return opening.mock.contexts[0] as ProjectSession;
+}
+
 test('the stores of a project are restored with their replicas, also after a restart, but only on a copy', async () => {
   const project = new StoreProject();
   onTestFinished(() => project.remove());
@@ -28,15 +41,7 @@ test('the stores of a project are restored with their replicas, also after a res
   await sql('primary', 'CREATE TABLE orders (id serial PRIMARY KEY)');
   await project.exec('cache', 'redis-cli', 'SET', 'votes', '1');
 
-  const opening = vi.spyOn(ProjectSession.prototype, 'open');
-  onTestFinished(() => opening.mockRestore());
-  const panel = await createPanel({ home: path.join(project.root, 'home'), host: 'web' });
-  onTestFinished(() => panel.close());
-  const client = localClient(panel.handlers);
-  onTestFinished(() => client.close());
-  await client.call('projects.open', { name: project.name });
-  await awaitReady(client, new AbortController().signal);
-  const session = opening.mock.contexts[0] as ProjectSession;
+  const session = await sessionOf(project);
   await expect(trackStores(session, {})).rejects.toThrow('is not a disposable copy');
 
   Object.assign(session.project, { copy: project.name });
@@ -64,4 +69,33 @@ test('the stores of a project are restored with their replicas, also after a res
   await expect.poll(() => tracked.restore(state).then(() => 'restored')).toBe('restored');
   expect(await project.exec('cache', 'redis-cli', 'GET', 'votes')).toBe('1');
   expect(await tracked.changes()).toEqual([]);
+});
+
+test('PostgreSQL and Redis behave as the simulator’s stores do', async () => {
+  const project = new StoreProject();
+  onTestFinished(() => project.remove());
+  await project.start({ db: POSTGRES_WITH_STANDBY.primary, redis: redis() });
+  const sql = (text: string) =>
+    project.exec('db', 'psql', 'postgres://shop:s3cret@127.0.0.1:5544/postgres', '-Atc', text);
+  await expect
+    .poll(() => sql('CREATE TABLE orders (id serial PRIMARY KEY, cents int)'), PROGRAM_POLL)
+    .toBe('CREATE TABLE');
+  const session = await sessionOf(project);
+  Object.assign(session.project, { copy: project.name });
+  const stores = await trackStores(session, {});
+  onTestFinished(() => stores.close());
+  const subject: Subject = {
+    stores,
+    insertOrder: (cents) => sql(`INSERT INTO orders (cents) VALUES (${cents})`),
+    updateOrder: (id, cents) =>
+      sql(`${cents === null ? 'DELETE FROM orders' : `UPDATE orders SET cents = ${cents}`} WHERE id = ${id}`),
+    set: (key, value, ttlMs) =>
+      project.exec('redis', 'redis-cli', 'SET', key, value, ...(ttlMs ? ['PX', String(ttlMs)] : [])),
+    push: (key, item) => project.exec('redis', 'redis-cli', 'RPUSH', key, item),
+  };
+  const empty = await stores.save();
+  for (const [name, check] of Object.entries(STORE_CASES)) {
+    await stores.restore(empty);
+    await expect.soft(check(subject), name).resolves.toBeUndefined();
+  }
 });

@@ -128,7 +128,7 @@ export async function trackStores(
     get untracked() {
       return [...found.untracked, ...files.listing.untracked];
     },
-    accessOf: (name) => tracked.filter((one) => one.name === name).map(accessOf)[0],
+    accessOf: (name) => tracked.filter((store) => store.name === name).map(accessOf)[0],
     async save() {
       const state = (lastState += 1);
       await inTurn({ type: 'save', state }, undefined, () => files.save(state));
@@ -147,7 +147,7 @@ export async function trackStores(
     fail: (store, ms) => inTurn({ type: 'fail', ms }, store).then(() => undefined),
     expire: (ms) => inTurn({ type: 'expire', ms }).then(() => undefined),
     async hasLockWait(name, ports) {
-      const store = tracked.find((one) => one.name === name);
+      const store = tracked.find((candidate) => candidate.name === name);
       const result = store && (await send(directory, store, { type: 'locks', ...(ports && { ports }) }));
       return result?.status === 'done' ? result.hasLockWait : undefined;
     },

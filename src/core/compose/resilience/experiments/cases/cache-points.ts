@@ -36,9 +36,9 @@ export function invalidationCutsOf(normal: NormalOutcome, cuts: readonly Experim
     ({ action, responses }) => action?.type === 'cut-before' && responses[0]?.isAcknowledged,
   );
   const cutOf = (store: string): Action['type'] | undefined => {
-    const own = survived.filter(({ action }) => action?.point.to === store);
-    if (own.some((cut) => unservedIn(normal, cut).some((call) => isFaulted(cut, call)))) return 'cut-before';
-    return own.some((cut) => occurrencesOf(cut) > occurrencesOf(cut, normal.calls)) ? 'cut-always' : undefined;
+    const storeCuts = survived.filter(({ action }) => action?.point.to === store);
+    if (storeCuts.some((cut) => unservedIn(normal, cut).some((call) => isFaulted(cut, call)))) return 'cut-before';
+    return storeCuts.some((cut) => occurrencesOf(cut) > occurrencesOf(cut, normal.calls)) ? 'cut-always' : undefined;
   };
   return unitsOf(normal)
     .filter(({ last }) => !last.isJob && normal.setting.keyStores.includes(last.to))
@@ -77,7 +77,9 @@ export function readHoldsOf(normal: NormalOutcome): Action[] {
   const isCache = (unit: Unit): boolean => mayBeCache(normal, unit);
   const units = unitsOf(normal).filter((unit) => !unit.last.isJob && (isCache(unit) || matters(normal, unit)));
   const commits = units.filter((unit) => !isCache(unit) && isTried(unit.last));
-  const late = commits.filter((unit) => [units[units.indexOf(unit) - 1]].some((one) => one && isCache(one)));
+  const late = commits.filter((unit) =>
+    [units[units.indexOf(unit) - 1]].some((previous) => previous && isCache(previous)),
+  );
   const mayClear = (unit: Unit): boolean => isCache(unit) && !unit.calls.every(addsElement);
   const chosen = late.length === 0 && units.some(mayClear) ? commits.slice(-1) : late;
   return chosen.map((unit) => at(normal, 'read-during', unit.last));

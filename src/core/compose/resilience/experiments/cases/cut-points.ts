@@ -17,7 +17,7 @@ export function cutsOf(normal: NormalOutcome): Action[] {
     !normal.effect.some(({ store }) => store === unit.last.to && normal.setting.keyStores.includes(store));
   // The response to a worker's last wait would come in the next experiment, and take that one's job with it.
   const staysOpen = (call: UsualCall): boolean =>
-    call.isBlocking === true && normal.calls.findLast((one) => one.from === call.from && isWrite(one)) === call;
+    call.isBlocking === true && normal.calls.findLast((usual) => usual.from === call.from && isWrite(usual)) === call;
   return unitsOf(normal).flatMap((unit, index, { [index - 1]: previous }) => {
     const { calls, last } = unit;
     if (isAside(unit)) return previous && isAside(previous) ? [] : at(normal, 'cut-before', last);

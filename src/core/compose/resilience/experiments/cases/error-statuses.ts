@@ -10,7 +10,7 @@ import { isFaulted, isInterruption } from '../model/plans.ts';
 export function errorStatusPlansOf(
   experiments: ExperimentIndex,
   write: number,
-  isWeak: (one: Experiment) => boolean,
+  isWeak: (experiment: Experiment) => boolean,
 ): ExperimentPlan[] {
   const normal = experiments.normalOf(write);
   return normal.calls
@@ -18,7 +18,10 @@ export function errorStatusPlansOf(
     .flatMap((call): ExperimentPlan | [] => {
       const resets = experiments
         .from(write)
-        .filter((one) => isInterruption(one) && isFaulted(one, call) && one.action?.type !== 'cut-after');
+        .filter(
+          (experiment) =>
+            isInterruption(experiment) && isFaulted(experiment, call) && experiment.action?.type !== 'cut-after',
+        );
       const [first] = resets;
       if (first?.action?.type !== 'cut-before' || resets.some(isWeak)) return [];
       return { write, sent: first.sent, action: { ...first.action, isUnavailable: true } };

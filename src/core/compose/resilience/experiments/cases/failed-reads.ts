@@ -55,7 +55,7 @@ export function readCutsOf(
   isDeliveredAgain: boolean,
 ): Action[] {
   const reads = decisiveReadsOf(normal).filter((read) => !background.has(callKey(read)));
-  const chosen = [...Map.groupBy(reads, ({ isJob }) => isJob).values()].flatMap((same) => same.slice(0, READS_MAX));
+  const chosen = [...Map.groupBy(reads, ({ isJob }) => isJob).values()].flatMap((group) => group.slice(0, READS_MAX));
   return chosen.flatMap((read) => {
     const action: Action = { ...at(normal, 'cut-before', read), isRead: true };
     const nth = normal.calls.filter((call) => callKey(call) === callKey(read)).length;
@@ -76,8 +76,8 @@ export function checkCutOf(
   const { stores, keyStores } = normal.setting;
   if (inTurn?.responses[1]?.isAcknowledged !== false || normal.effect.some(({ op }) => op === 'delete')) return null;
   // A poll of the same service may fall into the request.
-  const own = inTurn.calls.filter((call) => !background.has(callKey(call)));
-  const read = own.findLast(
+  const foreground = inTurn.calls.filter((call) => !background.has(callKey(call)));
+  const read = foreground.findLast(
     ({ role, isJob, to, command }) =>
       role === 'read' && command !== PING && !isJob && stores.includes(to) && !keyStores.includes(to),
   );

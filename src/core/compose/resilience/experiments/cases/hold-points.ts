@@ -19,43 +19,45 @@ function heldUnitsOf(normal: NormalOutcome): Unit[] {
 }
 
 /**
- * Where the write waits while `other` runs: before each unit's first write, and before a later one if the transaction has
- * just read a table that `other` changes and it has not written itself. A later unit that only adds rows, of which `other`
+ * Where the write waits while `partner` runs: before each unit's first write, and before a later one if the transaction has
+ * just read a table that `partner` changes and it has not written itself. A later unit that only adds rows, of which `partner`
  * takes no notice, ends the same whenever it runs. It also waits before a commit, so that neither sees the other's rows in
  * what follows its first write, unless a row that two different writes both change makes them take turns. Beside its own kind
  * it does so after any read, because a lock around the check may end before the commit. If they share several rows, it waits
  * with the first one locked, which shows a deadlock.
  */
-export function holdsOf(normal: NormalOutcome, other = normal): Action[] {
-  const changed = [...new Set(other.effect.map(({ table }) => table))];
+export function holdsOf(normal: NormalOutcome, partner = normal): Action[] {
+  const changed = [...new Set(partner.effect.map(({ table }) => table))];
   const isNoticed = (table: string): boolean =>
-    other.calls.some((call) => uses(call, table) && !(isInsert(call) && tableOf(call) === table));
-  const removes = other.effect.some(({ op }) => op === 'delete');
+    partner.calls.some((call) => uses(call, table) && !(isInsert(call) && tableOf(call) === table));
+  const removes = partner.effect.some(({ op }) => op === 'delete');
   const isIndependent = ({ calls }: Unit): boolean =>
-    other !== normal &&
+    partner !== normal &&
     !removes &&
     calls.every((call) => endsTransaction(call) || (isInsert(call) && !isNoticed(tableOf(call))));
   const firstAfterRead = (calls: UsualCall[], reads: typeof uses): UsualCall | undefined =>
     calls.find((call, index) => {
       const earlier = calls.slice(0, index);
-      const unwritten = changed.filter((table) => !earlier.some((one) => tableOf(one) === table));
+      const unwritten = changed.filter((table) => !earlier.some((usual) => tableOf(usual) === table));
       return normal.calls
         .slice(normal.calls.indexOf(earlier.at(-1) ?? call), normal.calls.indexOf(call))
         .filter(({ role, connection }) => role === 'read' && connection === call.connection && !endsTransaction(call))
         .some((read) => unwritten.some((table) => reads(read, table)));
     });
-  const sharedRows = other === normal ? 0 : sharedRowsOf(normal.effect, other.effect);
+  const sharedRows = partner === normal ? 0 : sharedRowsOf(normal.effect, partner.effect);
   const delayed = new Set(delaysOf(normal).map(({ point }) => pointKey(point)));
   const looksBeforeCommit = ({ calls, last }: Unit): boolean => {
     const [first] = calls;
-    const own = normal.calls.slice(0, normal.calls.indexOf(last)).filter((one) => one.connection === last.connection);
-    const begun = own.findLastIndex((call) => call.role === 'begin' || endsTransaction(call));
-    const start = other === normal ? begun : own.indexOf(first ?? last);
+    const connectionCalls = normal.calls
+      .slice(0, normal.calls.indexOf(last))
+      .filter((call) => call.connection === last.connection);
+    const begun = connectionCalls.findLastIndex((call) => call.role === 'begin' || endsTransaction(call));
+    const start = partner === normal ? begun : connectionCalls.indexOf(first ?? last);
     const looks = (call: UsualCall): boolean =>
       call.role !== 'setup' &&
       call !== first &&
       !isInsert(call) &&
-      (other === normal || changed.some((table) => uses(call, table)));
+      (partner === normal || changed.some((table) => uses(call, table)));
     // One that clears a default, and adds the new one, cannot clear a row that is not committed yet.
     const replaces = (call: UsualCall): boolean =>
       first !== undefined &&
@@ -65,7 +67,7 @@ export function holdsOf(normal: NormalOutcome, other = normal): Action[] {
       changed.includes(tableOf(call));
     return (
       endsTransaction(last) &&
-      (calls.some(replaces) || own.slice(start + 1).some(looks) || calls.some(({ readsToo }) => readsToo))
+      (calls.some(replaces) || connectionCalls.slice(start + 1).some(looks) || calls.some(({ readsToo }) => readsToo))
     );
   };
   return heldUnitsOf(normal)
@@ -91,8 +93,8 @@ export function holdsOf(normal: NormalOutcome, other = normal): Action[] {
 export function cursorHoldsOf(normal: NormalOutcome, background: ReadonlySet<string>): Action[] {
   const isFollowed = (call: UsualCall): boolean => {
     const [jobs, table] = [normal.calls.filter(({ isJob }) => isJob), tableOf(call)];
-    const isPolled = jobs.some((one) => uses(one, table) && background.has(callKey(one)));
-    return isInsert(call) && isPolled && !jobs.some((one) => isWrite(one) && tableOf(one) === table);
+    const isPolled = jobs.some((usual) => uses(usual, table) && background.has(callKey(usual)));
+    return isInsert(call) && isPolled && !jobs.some((usual) => isWrite(usual) && tableOf(usual) === table);
   };
   return unitsOf(normal)
     .filter(({ calls, last }) => hasJobs(normal) && !last.isJob && endsTransaction(last) && calls.some(isFollowed))
@@ -101,19 +103,19 @@ export function cursorHoldsOf(normal: NormalOutcome, background: ReadonlySet<str
 }
 
 /** A statement that checks and commits by itself leaves no call at which to wait, so two of them have to run at once. */
-export const overlapsOf = (normal: NormalOutcome, other = normal): Action[] =>
+export const overlapsOf = (normal: NormalOutcome, partner = normal): Action[] =>
   unitsOf(normal)
-    .filter((unit) => other === normal && unit.last.readsToo && unit.last.nth === 0 && matters(normal, unit))
+    .filter((unit) => partner === normal && unit.last.readsToo && unit.last.nth === 0 && matters(normal, unit))
     .map(({ last }) => at(normal, 'overlap', last));
 
 /**
  * A hold keeps the second request out if it comes after a lock in a key store, or blocks the one connection that both use to
  * reach that store. Then both must get there together.
  */
-export function holdsAtOnceOf(normal: NormalOutcome, other = normal): Action[] {
-  const [first] = holdsOf(normal, other);
+export function holdsAtOnceOf(normal: NormalOutcome, partner = normal): Action[] {
+  const [first] = holdsOf(normal, partner);
   const index = normal.calls.findIndex((call) => first && pointKey(call) === pointKey(first.point));
-  const guards = normal.calls.slice(other === normal ? 0 : index, index + 1);
+  const guards = normal.calls.slice(partner === normal ? 0 : index, index + 1);
   const isGuarded = guards.some((call) => isWrite(call) && !call.isJob && normal.setting.keyStores.includes(call.to));
   return first && isGuarded ? [{ ...first, isAtOnce: true }] : [];
 }
@@ -140,7 +142,10 @@ function overtakableOf(normal: NormalOutcome): { call: UsualCall; unit: Unit }[]
     const [first = unit.last] = unit.calls;
     // A delayed commit keeps its locks, which would make the job wait.
     const isLate = !handsOver(unit) && indexOf(first) > handedOverAt && isTried(first);
-    const calls = [...(isLate ? [first] : []), ...(units.some((other) => encloses(unit, other)) ? [unit.last] : [])];
+    const calls = [
+      ...(isLate ? [first] : []),
+      ...(units.some((candidate) => encloses(unit, candidate)) ? [unit.last] : []),
+    ];
     return calls.map((call) => ({ call, unit }));
   });
 }
@@ -152,6 +157,7 @@ export const delaysOf = (normal: NormalOutcome): Action[] =>
 export function overtakersOf(normal: NormalOutcome): UsualCall[] {
   const written = overtakableOf(normal).flatMap(({ unit }) => unit.calls.filter((call) => !endsTransaction(call)));
   return normal.calls.filter(
-    (job) => job.isJob && written.some((one) => one.to === job.to && one.from !== job.from && uses(job, tableOf(one))),
+    (job) =>
+      job.isJob && written.some((call) => call.to === job.to && call.from !== job.from && uses(job, tableOf(call))),
   );
 }

@@ -47,7 +47,7 @@ export function killsOf(normal: NormalOutcome, canKill: (service: string) => boo
   const mayExpire = ({ last }: Unit): boolean => normal.hasExpiring && normal.setting.keyStores.includes(last.to);
   const units = unitsOf(normal).filter((unit) => matters(normal, unit) || (mayExpire(unit) && !unit.last.isJob));
   const { job = [], request = [] } = Object.groupBy(units, ({ last }) => (last.isJob ? 'job' : 'request'));
-  const byService = (some: Unit[]): Unit[][] => [...Map.groupBy(some, ({ last }) => last.from).values()];
+  const byService = (steps: Unit[]): Unit[][] => [...Map.groupBy(steps, ({ last }) => last.from).values()];
   const stays = ({ calls }: Unit): boolean =>
     calls.some((call) => normal.effect.some(({ table }) => table === tableOf(call)));
   // An earlier statement on that table may have matched no row.
@@ -62,20 +62,22 @@ export function killsOf(normal: NormalOutcome, canKill: (service: string) => boo
   const placeIn = ({ calls: [first], last }: Unit): string => `${last.to} ${tableOf(first ?? last)}`;
   const mayAcknowledge = ({ last: { to } }: Unit): boolean =>
     !normal.setting.stores.includes(to) && request.some(({ last }) => last.to === to);
-  const firstWorkOf = (own: Unit[]): Unit[] => {
-    const firsts = [...Map.groupBy(own.filter(isWork), placeIn).values()].flatMap((same) => same.slice(0, 1));
+  const firstWorkOf = (serviceUnits: Unit[]): Unit[] => {
+    const firsts = [...Map.groupBy(serviceUnits.filter(isWork), placeIn).values()].flatMap((group) =>
+      group.slice(0, 1),
+    );
     const work = firsts.findIndex((unit) => !mayAcknowledge(unit));
-    return firsts.slice(0, own.some(mayRelay) ? RELAYED_PLACES_MAX : Math.max(0, work) + 1);
+    return firsts.slice(0, serviceUnits.some(mayRelay) ? RELAYED_PLACES_MAX : Math.max(0, work) + 1);
   };
   const chosen = [
     ...[0, ...[stays, isShown].map((is) => Math.max(0, request.findIndex(is)))].flatMap((step) =>
-      byService(request.slice(step + 1)).map((own) => own[0]),
+      byService(request.slice(step + 1)).map((serviceUnits) => serviceUnits[0]),
     ),
     keyEndOf(normal),
-    ...byService(job).flatMap((own) => [
-      ...firstWorkOf(own),
-      resultOfClaim(normal, own),
-      (own.some(isWork) && own[own.findLastIndex(isWork) + 1]) || own.at(-1),
+    ...byService(job).flatMap((serviceUnits) => [
+      ...firstWorkOf(serviceUnits),
+      resultOfClaim(normal, serviceUnits),
+      (serviceUnits.some(isWork) && serviceUnits[serviceUnits.findLastIndex(isWork) + 1]) || serviceUnits.at(-1),
     ]),
   ];
   return [...new Set(chosen)].flatMap((unit) => (unit && canKill(unit.last.from) ? at(normal, 'kill', unit.last) : []));

@@ -23,9 +23,13 @@ const stepsOf = (normal: NormalOutcome): Unit[] =>
     (unit) => matters(normal, unit) && isTried(unit.last) && !unit.last.isBlocking && !isInProcess(unit.last),
   );
 
-function byConnection(steps: readonly Unit[], choose: (own: Unit[]) => Action | undefined): Choices {
+function byConnection(steps: readonly Unit[], choose: (connectionUnits: Unit[]) => Action | undefined): Choices {
   const groups = [...Map.groupBy(steps, ({ last }) => connectionKey(last))];
-  return new Map(groups.flatMap(([key, own]) => [choose(own)].flatMap((action) => (action ? [[key, [action]]] : []))));
+  return new Map(
+    groups.flatMap(([key, connectionUnits]) =>
+      [choose(connectionUnits)].flatMap((action) => (action ? [[key, [action]]] : [])),
+    ),
+  );
 }
 
 /**
@@ -36,9 +40,10 @@ function refusalsOf(normal: NormalOutcome): Choices {
   const steps = stepsOf(normal);
   const previousOf = (unit: Unit): UsualCall | undefined =>
     steps.slice(0, steps.indexOf(unit)).findLast(({ last }) => last.from === unit.last.from)?.last;
-  return byConnection(steps, (own) => {
-    const open = own.filter((unit) => previousOf(unit)?.command !== 'message');
-    const unit = open.find((one) => (previousOf(one) ?? one.last).to !== one.last.to) ?? open.at(-1);
+  return byConnection(steps, (connectionUnits) => {
+    const open = connectionUnits.filter((unit) => previousOf(unit)?.command !== 'message');
+    const unit =
+      open.find((candidate) => (previousOf(candidate) ?? candidate.last).to !== candidate.last.to) ?? open.at(-1);
     return unit && at(normal, 'refuse', firstOf(unit));
   });
 }
@@ -47,8 +52,9 @@ function refusalsOf(normal: NormalOutcome): Choices {
 const hangsOf = (normal: NormalOutcome): Choices =>
   byConnection(
     stepsOf(normal).filter(({ last }) => !last.isOneWay),
-    (own) => {
-      const unit = own.find(({ calls }) => calls.some(({ write }) => write === 'once')) ?? own[0];
+    (connectionUnits) => {
+      const unit =
+        connectionUnits.find(({ calls }) => calls.some(({ write }) => write === 'once')) ?? connectionUnits[0];
       return unit && at(normal, 'hang', unit.last);
     },
   );
@@ -59,7 +65,7 @@ function stopsOf(normal: NormalOutcome, isRunning: IsRunning): Choices {
     isInProcess(point) ? [] : { type: 'stop', point },
   );
   const groups = Map.groupBy(stops, (action) => `${action.point.from} ${meetsJob(normal, { action })}`);
-  return new Map([...groups].map(([key, own]) => [key, own.slice(-STOPS_MAX)]));
+  return new Map([...groups].map(([key, actions]) => [key, actions.slice(-STOPS_MAX)]));
 }
 
 /** The calls with which the request hands a job to Redis or a broker. A database keeps its rows across a restart. */

@@ -21,9 +21,9 @@ function footprintsOf(experiments: ExperimentIndex, writes: readonly number[]): 
   return writes.map((write) => {
     const normal = experiments.normalOf(write);
     const changes = normal.effect.filter((row) => !normal.isInQueue(row));
-    const own = normal.calls.filter((call) => !polls.has(callKey(call)));
-    const calls = [...new Map(own.map((call) => [callKey(call), call])).values()];
-    return { write, calls, changes, tables: [...new Map(changes.map((one) => [placeOf(one), one])).values()] };
+    const foreground = normal.calls.filter((call) => !polls.has(callKey(call)));
+    const calls = [...new Map(foreground.map((call) => [callKey(call), call])).values()];
+    return { write, calls, changes, tables: [...new Map(changes.map((change) => [placeOf(change), change])).values()] };
   });
 }
 
@@ -68,7 +68,7 @@ export function pairsOf(
       pair: [a.write, b.write] as [number, number],
       rows: sharedRowsOf(a.changes, b.changes) + orphanedBy(a, b) + orphanedBy(b, a),
       dependence: dependenceOf(a, b) * dependenceOf(b, a),
-      sharesTable: a.tables.some((one) => b.tables.some((other) => placeOf(one) === placeOf(other))),
+      sharesTable: a.tables.some((change) => b.tables.some((counterpart) => placeOf(change) === placeOf(counterpart))),
     }))
     .filter(({ dependence, sharesTable }) => sharesTable || dependence > 0)
     .toSorted(
@@ -77,7 +77,7 @@ export function pairsOf(
   const limit = Math.max(PAIRS_MIN, PAIRS_PER_WRITE * writes.length);
   // Many writes of one record must not take all pairs away from the others.
   const best = new Set(writes.map((write) => pairs.find(({ pair }) => pair.includes(write))));
-  const chosen = pairs.filter((one, index) => index < limit || best.has(one)).map(({ pair }) => pair);
+  const chosen = pairs.filter((scored, index) => index < limit || best.has(scored)).map(({ pair }) => pair);
   return { chosen, leftOut: pairs.length - chosen.length };
 }
 
@@ -91,11 +91,13 @@ export function takesEffect(normal: NormalOutcome, changes: readonly Change[]): 
 export function unpreparedPairsOf(experiments: ExperimentIndex): { request: string; other: string }[] {
   const pairOf = ({ write, sent }: Recorded): number[] => [...new Set([write, ...sent])].toSorted((a, b) => a - b);
   const nameOf = (write: number): string => experiments.setting.writes[experiments.parentOf(write)]?.request ?? '';
-  const pairs = [...Map.groupBy(experiments.all, (one) => String(pairOf(one))).values()].flatMap((tried) => {
-    const unprepared = tried.find(({ action, isInForce }) => action === undefined && !isInForce);
-    if (unprepared === undefined || tried.some(isRace)) return [];
-    const [first = 0, second = first] = pairOf(unprepared);
-    return experiments.untested.has(first) ? [] : { request: nameOf(first), other: nameOf(second) };
-  });
+  const pairs = [...Map.groupBy(experiments.all, (experiment) => String(pairOf(experiment))).values()].flatMap(
+    (tried) => {
+      const unprepared = tried.find(({ action, isInForce }) => action === undefined && !isInForce);
+      if (unprepared === undefined || tried.some(isRace)) return [];
+      const [first = 0, second = first] = pairOf(unprepared);
+      return experiments.untested.has(first) ? [] : { request: nameOf(first), other: nameOf(second) };
+    },
+  );
   return [...new Map(pairs.map((pair) => [JSON.stringify(pair), pair])).values()];
 }

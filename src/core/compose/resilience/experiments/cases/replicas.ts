@@ -27,8 +27,8 @@ export function lagsOf(
 ): Action[] {
   return sets.flatMap(({ primary, followers }) => {
     const writes = calls.filter((call) => isWrite(call) && call.to === primary);
-    const before = (read: UsualCall): UsualCall[] => writes.filter((one) => calls.indexOf(one) < calls.indexOf(read));
-    const sourceOf = (read: UsualCall) => before(read).findLast((one) => uses(read, tableOf(one)));
+    const before = (read: UsualCall): UsualCall[] => writes.filter((call) => calls.indexOf(call) < calls.indexOf(read));
+    const sourceOf = (read: UsualCall) => before(read).findLast((call) => uses(read, tableOf(call)));
     const reads = calls.filter(
       (call) =>
         call.role === 'read' &&

@@ -21,7 +21,7 @@ const skippedRows = ({ effect, setting }: NormalOutcome, again: readonly (Change
     (row) =>
       row.op !== 'update' &&
       !setting.keyStores.includes(row.store) &&
-      again.every((one) => placeOf(one) !== placeOf(row)),
+      again.every((change) => placeOf(change) !== placeOf(row)),
   );
 
 /**
@@ -30,7 +30,7 @@ const skippedRows = ({ effect, setting }: NormalOutcome, again: readonly (Change
  */
 export function countsAgain(normal: NormalOutcome, inTurn: Experiment, rows?: readonly RowChange[]): boolean {
   const more = differencesOf(normal.effect, normal.compared(inTurn.changes));
-  const moved = more.flatMap((one) => (one.op === 'update' && isSurplus(one) ? one : []));
+  const moved = more.flatMap((difference) => (difference.op === 'update' && isSurplus(difference) ? difference : []));
   const isCounted = (row: Change): boolean => {
     const counts = normal.effect.flatMap((change) =>
       Object.entries(change.cells).flatMap(([name, { by, isTime }]) =>
@@ -38,16 +38,26 @@ export function countsAgain(normal: NormalOutcome, inTurn: Experiment, rows?: re
       ),
     );
     // Beside a count of unique views, another may count all of them.
-    return counts.length > 0 && counts.every((name) => moved.some((one) => columnOf(one, one.column) === name));
+    return (
+      counts.length > 0 &&
+      counts.every((name) => moved.some((difference) => columnOf(difference, difference.column) === name))
+    );
   };
   const isSummed = (row: Change): boolean =>
     moved.some(({ expected }) => {
       const holds = (table: Change | Difference): boolean | undefined =>
-        rows?.some((one) => placeOf(one) === placeOf(table) && holdsAmount(one.after ?? one.before, expected?.by ?? 0));
+        rows?.some(
+          (change) =>
+            placeOf(change) === placeOf(table) && holdsAmount(change.after ?? change.before, expected?.by ?? 0),
+        );
       // A ledger accounts for the second amount. A log without that amount does not.
-      const isLog = (one: Difference): boolean =>
-        one.op === 'insert' && isShared(normal.setting, placeOf(one)) && !holds(one);
-      return isAmount(expected?.by) && (holds(row) ?? true) && more.every((one) => one.op === 'update' || isLog(one));
+      const isLog = (difference: Difference): boolean =>
+        difference.op === 'insert' && isShared(normal.setting, placeOf(difference)) && !holds(difference);
+      return (
+        isAmount(expected?.by) &&
+        (holds(row) ?? true) &&
+        more.every((difference) => difference.op === 'update' || isLog(difference))
+      );
     });
   return skippedRows(normal, more).some((row) => isCounted(row) || isSummed(row));
 }

@@ -8,10 +8,10 @@ import { meaningOf } from '../noise/rising-numbers.ts';
 export const isAmount = (by: number | undefined): boolean => by !== undefined && by !== 1;
 
 /** Whether a repeat has moved a number further, and that is not known to be such a count. */
-export const movesFurther = ({ setting }: NormalOutcome, one: Difference): boolean =>
-  one.op === 'update' &&
-  isSurplus(one) &&
-  (isAmount(one.expected?.by) || meaningOf(setting, columnOf(one, one.column)) !== 'count');
+export const movesFurther = ({ setting }: NormalOutcome, difference: Difference): boolean =>
+  difference.op === 'update' &&
+  isSurplus(difference) &&
+  (isAmount(difference.expected?.by) || meaningOf(setting, columnOf(difference, difference.column)) !== 'count');
 
 /** `inTurn` sent it twice. One that only moves numbers, or removes another row each time, may be meant to take one item after another. */
 export function deletesAgain(normal: NormalOutcome, inTurn: Experiment): boolean {
@@ -23,7 +23,7 @@ export function deletesAgain(normal: NormalOutcome, inTurn: Experiment): boolean
   const more = differencesOf(normal.effect, normal.compared(inTurn.changes)).filter(({ op }) => op !== 'insert');
   return (
     removes &&
-    more.every((one) => one.op === 'update' && one.type !== 'extra') &&
-    more.some((one) => movesFurther(normal, one))
+    more.every((difference) => difference.op === 'update' && difference.type !== 'extra') &&
+    more.some((difference) => movesFurther(normal, difference))
   );
 }

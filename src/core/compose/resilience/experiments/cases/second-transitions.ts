@@ -28,13 +28,13 @@ export const holdsAmount = (row: Row | null, by: number): boolean =>
 export function amountsMovedAgain(normal: NormalOutcome, inTurn: Experiment): Moved[] {
   const more = differencesOf(normal.effect, normal.compared(inTurn.changes));
   const states = normal.effect
-    .filter((row) => row.op === 'update' && !more.some((one) => placeOf(one) === placeOf(row)))
+    .filter((row) => row.op === 'update' && !more.some((difference) => placeOf(difference) === placeOf(row)))
     .flatMap((row) => Object.values(row.cells).flatMap(({ isLabel, wasNull }) => (isLabel ? { row, wasNull } : [])));
   const records = states.flatMap(({ row, wasNull }) => (wasNull ? [] : placeOf(row)));
   const addsRows = more.some(({ op }) => op !== 'update');
-  return more.flatMap((one) =>
-    states.length > 0 && one.op === 'update' && movesFurther(normal, one)
-      ? { column: columnOf(one, one.column), by: one.expected?.by ?? 0, records, addsRows }
+  return more.flatMap((difference) =>
+    states.length > 0 && difference.op === 'update' && movesFurther(normal, difference)
+      ? { column: columnOf(difference, difference.column), by: difference.expected?.by ?? 0, records, addsRows }
       : [],
   );
 }
@@ -44,15 +44,15 @@ export function amountsMovedAgain(normal: NormalOutcome, inTurn: Experiment): Mo
  * names may be an instalment. A write that sets a future date may buy another period.
  */
 export function isDueOnce({ column, by, records, addsRows }: Moved, sent: Sent, nowMs: number): boolean {
-  const own = sent.rows.filter((row) => records.includes(placeOf(row)));
-  const renews = own.some(({ before, after }) =>
+  const recordRows = sent.rows.filter((row) => records.includes(placeOf(row)));
+  const renews = recordRows.some(({ before, after }) =>
     Object.entries((before && after) ?? {}).some(([name, to]) => before?.[name] !== to && isFuture(to, nowMs)),
   );
-  if (renews || own.length === 0) return false;
+  if (renews || recordRows.length === 0) return false;
   const isNamed = [...sent.request.matchAll(NAMED_NUMBER)].some(
     ([, name = '', number]) => !isKeyName(name) && isEqual(number, by),
   );
-  if (by !== 1) return !isNamed && own.some(({ before }) => holdsAmount(before, by));
+  if (by !== 1) return !isNamed && recordRows.some(({ before }) => holdsAmount(before, by));
   // One more may count the further row, such as a message. It does not if the record has taken one when it was stored.
   const wasTaken = sent.steps.some(
     ({ lowered, changed }) => lowered?.includes(column) && changed?.some((place) => records.includes(place)),

@@ -50,4 +50,6 @@ export const readsShowing = ({ responses, shown = [] }: Experiment): string[] =>
 /** Whether the reads tell two writes `inTurn` from the first `alone`. Otherwise no order of the two can leave them stale. */
 export const showsSecond = (alone: Experiment, inTurn: Experiment): boolean =>
   inTurn.responses.every(({ isAcknowledged }) => isAcknowledged) &&
-  differencesOf(alone.shown ?? [], inTurn.shown ?? []).some((one) => one.op === 'update' && !one.seen?.isTime);
+  differencesOf(alone.shown ?? [], inTurn.shown ?? []).some(
+    (difference) => difference.op === 'update' && !difference.seen?.isTime,
+  );

@@ -18,7 +18,7 @@ const keyOf = ({ key, after }: RowChange): Row => Object.fromEntries(key.map((na
 const identityOf = (row: RowChange): string => JSON.stringify([placeOf(row), keyOf(row)]);
 
 const referencesOf = (tables: readonly TrackedTable[], row: RowChange): Record<string, string> =>
-  tables.find((one) => placeOf(one) === placeOf(row))?.references ?? {};
+  tables.find((tracked) => placeOf(tracked) === placeOf(row))?.references ?? {};
 
 /** A number refers to a row by a foreign key or by its column's name. A text does so if only one row of another table has it. */
 function referredBy(sources: RowChange[], rows: readonly RowChange[], tables: readonly TrackedTable[]): RowChange[] {
@@ -28,18 +28,18 @@ function referredBy(sources: RowChange[], rows: readonly RowChange[], tables: re
   );
   return sources.flatMap((source) =>
     Object.entries(source.after ?? {}).flatMap(([name, value]) => {
-      const same = (holders.get(value) ?? []).map(({ row }) => row);
+      const holderRows = (holders.get(value) ?? []).map(({ row }) => row);
       if (typeof value === 'string' && value.length >= CODE_LENGTH_MIN)
         return [
           ...Map.groupBy(
-            same.filter((row) => placeOf(row) !== placeOf(source)),
+            holderRows.filter((row) => placeOf(row) !== placeOf(source)),
             placeOf,
           ).values(),
         ]
           .filter(({ length }) => length === 1)
           .flat();
       const parent = referencesOf(tables, source)[name];
-      return same.filter(
+      return holderRows.filter(
         ({ table, key, after }) => after?.[key.join()] === value && (table === parent || isNamedAfter(name, table)),
       );
     }),
@@ -55,13 +55,13 @@ function limitsIn(row: RowChange, tables: readonly TrackedTable[]): StoredLimit[
     return isLarge && !isReference ? { name, value, taken: value - Number(after?.[name]) } : [];
   });
   const stocks = numbers.filter(({ value, taken }) => taken > 0 && value / taken > ITEMS_MAX);
-  return [...stocks.map((one) => [one]), numbers.filter(({ taken }) => taken === 0)]
+  return [...stocks.map((stock) => [stock]), numbers.filter(({ taken }) => taken === 0)]
     .filter(({ length }) => length > 0 && key.length > 0)
-    .map((some) => ({
+    .map((chosen) => ({
       store,
       table,
       key: keyOf(row),
-      values: Object.fromEntries(some.map(({ name, value }) => [name, value])),
+      values: Object.fromEntries(chosen.map(({ name, value }) => [name, value])),
     }));
 }
 
@@ -74,13 +74,13 @@ export function storedLimitsOf(
   rows: readonly RowChange[],
   tables: readonly TrackedTable[],
 ): StoredLimit[] {
-  const [first, ...others] = repeats.map((changes) => {
+  const [first, ...laterRepeats] = repeats.map((changes) => {
     const referred = referredBy(changes, rows, tables);
     const updated = changes.filter(({ before, after }) => before !== null && after !== null);
     return Map.groupBy([...updated, ...referred, ...referredBy([...new Set(referred)], rows, tables)], identityOf);
   });
   return [...(first ?? [])].flatMap(([identity, [row]]) =>
-    row && others.every((other) => other.has(identity)) ? limitsIn(row, tables) : [],
+    row && laterRepeats.every((repeat) => repeat.has(identity)) ? limitsIn(row, tables) : [],
   );
 }
 
@@ -94,7 +94,9 @@ export function additionFor({ table, key, values }: StoredLimit, cap: number): A
 export function fittingIn(normal: NormalOutcome, { responses, changes }: Experiment): number {
   const [acknowledged, compared] = [responses.filter(({ isAcknowledged }) => isAcknowledged), normal.compared(changes)];
   if (compared.length === 0) return 0;
-  const hasTwo = differencesOf(normal.effect, compared).some((one) => one.type === 'extra' || isSurplus(one));
+  const hasTwo = differencesOf(normal.effect, compared).some(
+    (difference) => difference.type === 'extra' || isSurplus(difference),
+  );
   return Math.min(acknowledged.length, hasTwo ? 2 : 1);
 }
 

@@ -20,53 +20,56 @@ import type { Reason } from '../model/write-row.ts';
 import type { Case, Comparison } from './verdict.ts';
 import { FILES } from '#protocol/file-client.ts';
 
-type Covers = (difference: Difference, one: Case, comparison: Comparison) => boolean;
+type Covers = (difference: Difference, judged: Case, comparison: Comparison) => boolean;
 type Cell = Extract<Difference, { column: string }>;
 
-const hasFailure = ({ experiment }: Case): boolean => experiment.responses.some((one) => !one.isAcknowledged);
-const hasSuccess = ({ experiment }: Case): boolean => experiment.responses.some((one) => one.isAcknowledged);
-const rowsIn = (changes: readonly Change[], one: Difference): Change[] =>
-  changes.filter((row) => placeOf(row) === placeOf(one));
-const cellsIn = (changes: readonly Change[], one: Cell): Change['cells'][string][] =>
-  rowsIn(changes, one).flatMap(({ cells }) => cells[one.column] ?? []);
-const callsTo = (calls: readonly ExperimentCall[], one: Difference): ExperimentCall[] =>
-  calls.filter((call) => placeUsedBy(call) === placeOf(one));
+const hasFailure = ({ experiment }: Case): boolean => experiment.responses.some((response) => !response.isAcknowledged);
+const hasSuccess = ({ experiment }: Case): boolean => experiment.responses.some((response) => response.isAcknowledged);
+const rowsIn = (changes: readonly Change[], difference: Difference): Change[] =>
+  changes.filter((row) => placeOf(row) === placeOf(difference));
+const cellsIn = (changes: readonly Change[], difference: Cell): Change['cells'][string][] =>
+  rowsIn(changes, difference).flatMap(({ cells }) => cells[difference.column] ?? []);
+const callsTo = (calls: readonly ExperimentCall[], difference: Difference): ExperimentCall[] =>
+  calls.filter((call) => placeUsedBy(call) === placeOf(difference));
 
 /** A large write has thousands of differences, and each asks for this. */
-function oncePerCase<Result>(compute: (one: Case) => Result): (one: Case) => Result {
+function oncePerCase<Result>(compute: (judged: Case) => Result): (judged: Case) => Result {
   const results = new WeakMap<Case, Result>();
-  return (one) => results.get(one) ?? (results.set(one, compute(one)).get(one) as Result);
+  return (judged) => results.get(judged) ?? (results.set(judged, compute(judged)).get(judged) as Result);
 }
 const usualIn = oncePerCase(({ normals, comparisons }) => [
   ...normals.flatMap(({ effect }) => effect),
   ...comparisons.flatMap(({ expected }) => expected),
 ]);
-const unfinishedOf = oncePerCase((one) => unfinishedIn(one.seen, usualIn(one)));
+const unfinishedOf = oncePerCase((judged) => unfinishedIn(judged.seen, usualIn(judged)));
 const callsIn = ({ normals }: Case): ExperimentCall[] => normals.flatMap(({ calls }) => calls);
 
 /** What an error, a further delivery or any request notes: a row, a time, a count of requests, or a message to another service. */
-const log: Covers = (difference, one) => {
-  const { experiment, normals, repeats, byReads } = one;
+const log: Covers = (difference, judged) => {
+  const { experiment, normals, repeats, byReads } = judged;
   if (difference.op === 'call') {
-    const own = normals.flatMap(({ counted }) => counted).filter(({ to }) => to === difference.store);
-    return difference.expected === 0 && own.every((call) => call.isOneWay && call.command !== difference.table);
+    const storeCalls = normals.flatMap(({ counted }) => counted).filter(({ to }) => to === difference.store);
+    return difference.expected === 0 && storeCalls.every((call) => call.isOneWay && call.command !== difference.table);
   }
-  const [calls, own] = [callsTo(callsIn(one), difference), normals.flatMap(({ effect }) => rowsIn(effect, difference))];
-  const isForeign = own.length + calls.length === 0 && !writesTo(normals[0], callsIn(one), difference);
+  const [calls, usualRows] = [
+    callsTo(callsIn(judged), difference),
+    normals.flatMap(({ effect }) => rowsIn(effect, difference)),
+  ];
+  const isForeign = usualRows.length + calls.length === 0 && !writesTo(normals[0], callsIn(judged), difference);
   if (difference.op === 'update') {
     const { isTime, masked, wasNull } = difference.seen ?? difference.expected ?? {};
     const isRenewed = !wasNull && (isForeign ? isTime === true : repeats !== undefined && masked === STAMP);
     return isRenewed || cellsIn(byReads, difference).length > 0;
   }
   if (difference.op === 'delete' || difference.type === 'missing') return false;
-  if (isForeign) return rowsIn(usualIn(one), difference).length === 0;
+  if (isForeign) return rowsIn(usualIn(judged), difference).length === 0;
   const hasStatus = ({ cells }: Change): boolean => Object.values(cells).some(({ isStatus }) => isStatus);
   const isOfServer = ({ from }: ExperimentCall): boolean =>
-    callsIn(one).some((call) => call.from === from && !call.isJob);
+    callsIn(judged).some((call) => call.from === from && !call.isJob);
   return (
-    (hasFailure(one) || experiment.sent.length > 1 || repeats !== undefined) &&
-    own.length > 0 &&
-    [...own, ...rowsIn(one.seen, difference)].every(hasStatus) &&
+    (hasFailure(judged) || experiment.sent.length > 1 || repeats !== undefined) &&
+    usualRows.length > 0 &&
+    [...usualRows, ...rowsIn(judged.seen, difference)].every(hasStatus) &&
     calls.filter(isInsert).every(isOfServer)
   );
 };
@@ -87,58 +90,58 @@ function isAbandoned({ normals: [normal], experiment }: Case, unfinished: readon
 }
 
 /** An unfinished row may hold an amount, as an unpaid order holds its stock. One half of a transfer is no such amount. */
-function isReserved(difference: Cell, one: Case, unfinished: readonly Change[]): boolean {
+function isReserved(difference: Cell, judged: Case, unfinished: readonly Change[]): boolean {
   const by = difference.seen?.by ?? 0;
-  const isOtherHalf = (other: Difference): boolean =>
-    other.op === 'update' &&
-    other.type === 'missing' &&
-    columnOf(other, other.column) === columnOf(difference, difference.column) &&
-    (other.expected?.by ?? 0) * by < 0;
+  const isOtherHalf = (candidate: Difference): boolean =>
+    candidate.op === 'update' &&
+    candidate.type === 'missing' &&
+    columnOf(candidate, candidate.column) === columnOf(difference, difference.column) &&
+    (candidate.expected?.by ?? 0) * by < 0;
   return (
     by !== 0 &&
     (difference.type === 'extra' || isSurplus(difference)) &&
     unfinished.length > 0 &&
-    hasFailure(one) &&
-    !isRace(one.experiment) &&
-    (by === 1 || !isAbandoned(one, unfinished)) &&
-    !one.comparisons[0].differences.some(isOtherHalf)
+    hasFailure(judged) &&
+    !isRace(judged.experiment) &&
+    (by === 1 || !isAbandoned(judged, unfinished)) &&
+    !judged.comparisons[0].differences.some(isOtherHalf)
   );
 }
 
 /** What says that a request has not finished: a marked row, a state in between, a lock, or the session that it has begun. */
-const record: Covers = (difference, one) => {
-  const { experiment, normals, seen } = one;
+const record: Covers = (difference, judged) => {
+  const { experiment, normals, seen } = judged;
   const [normal, isRetry] = [normals[0], experiment.action?.isRetried === true];
-  if (one.repeats || (isRace(experiment) && !hasFailure(one))) return false;
-  const [usual, unfinished] = [usualIn(one), unfinishedOf(one)];
-  if (isOtherState(difference)) return !hasSuccess(one) && !isRetry && !isAbandoned(one, unfinished);
+  if (judged.repeats || (isRace(experiment) && !hasFailure(judged))) return false;
+  const [usual, unfinished] = [usualIn(judged), unfinishedOf(judged)];
+  if (isOtherState(difference)) return !hasSuccess(judged) && !isRetry && !isAbandoned(judged, unfinished);
   if (difference.op === 'insert' && difference.type === 'extra' && difference.column === undefined) {
     const lacksExpiry = unservedIn(normal, experiment).some((call) => setsExpiry(call) && call.to === difference.store);
     if (isLockIn(normal, difference)) return !(isRetry && lacksExpiry);
-    const sessions = hasFailure(one) ? rowsIn(normal.effect, difference).filter(({ isSession }) => isSession) : [];
+    const sessions = hasFailure(judged) ? rowsIn(normal.effect, difference).filter(({ isSession }) => isSession) : [];
     return difference.seen - difference.expected <= sessions.length + rowsIn(unfinished, difference).length;
   }
   if (difference.op !== 'update' || !difference.seen) return false;
   const { to, by, isLabel, wasNull, wasSet } = difference.seen;
   const normally = cellsIn(usual, difference);
   if (normally.length > 0 && !(isLabel && normally.every((cell) => cell.to !== to)))
-    return isReserved(difference, one, unfinished);
+    return isReserved(difference, judged, unfinished);
   const isTaken = !wasSet && Boolean(isLabel ?? wasNull ?? by === 1);
-  return writesTo(normal, callsIn(one), difference) && (isTaken || rowsIn(seen, difference).some(holdsTime));
+  return writesTo(normal, callsIn(judged), difference) && (isTaken || rowsIn(seen, difference).some(holdsTime));
 };
 
 /** A version rises with each update of its row, also with one that takes the row's other columns back. */
-function isVersion(difference: Cell, one: Case, { differences }: Comparison): boolean {
-  const updates = callsTo(one.experiment.calls, difference).filter((call) => isUpdate(call) && !call.isUnserved);
+function isVersion(difference: Cell, judged: Case, { differences }: Comparison): boolean {
+  const updates = callsTo(judged.experiment.calls, difference).filter((call) => isUpdate(call) && !call.isUnserved);
   const rises = (by = 0): boolean => by > 0 && by <= updates.length;
   const changesMore = ({ cells }: Change): boolean =>
     rises(cells[difference.column]?.by) && Object.keys(cells).length > 1;
   return (
-    hasFailure(one) &&
+    hasFailure(judged) &&
     updates.length > 1 &&
     rises(difference.seen?.by) &&
-    rowsIn(one.normals[0].effect, difference).some(changesMore) &&
-    differences.every((other) => placeOf(other) !== placeOf(difference) || other.column === difference.column)
+    rowsIn(judged.normals[0].effect, difference).some(changesMore) &&
+    differences.every((sibling) => placeOf(sibling) !== placeOf(difference) || sibling.column === difference.column)
   );
 }
 
@@ -156,32 +159,32 @@ function isAttempt(difference: Cell, { normals: [normal], experiment }: Case): b
 }
 
 /** A number that counts attempts or updates, or is drawn from a sequence, and that no rollback takes back. */
-const count: Covers = (difference, one, comparison) => {
-  const { experiment, normals, repeats } = one;
+const count: Covers = (difference, judged, comparison) => {
+  const { experiment, normals, repeats } = judged;
   const [normal, column] = [normals[0], columnOf(difference, difference.column ?? '')];
   // Another kind of write may change the counter's row without drawing a number.
-  const mayDraw = hasFailure(one) || new Set(normals).size === 1;
-  const gaps = mayDraw ? normals.flatMap((own) => gapsIn(own, experiment)) : [];
+  const mayDraw = hasFailure(judged) || new Set(normals).size === 1;
+  const gaps = mayDraw ? normals.flatMap((sentNormal) => gapsIn(sentNormal, experiment)) : [];
   if (gaps.includes(column) || gaps.includes(placeOf(difference))) return true;
   if (difference.column === undefined || !difference.seen || isOtherState(difference)) return false;
   const { expected, seen } = difference;
   if (expected?.isNumbered && seen.isNumbered && expected.masked === undefined)
-    return isInterruption(experiment) || hasFailure(one);
-  if (difference.op === 'insert') return isAttempt(difference, one);
-  if (repeats === undefined) return isVersion(difference, one, comparison);
+    return isInterruption(experiment) || hasFailure(judged);
+  if (difference.op === 'insert') return isAttempt(difference, judged);
+  if (repeats === undefined) return isVersion(difference, judged, comparison);
   const isOwn = cellsIn(normal.effect, difference).length > 0;
   return seen.by === 1 && (repeats === 'amount' ? meaningOf(normal.setting, column) !== 'stock' : !isOwn);
 };
 
 /** A step that the write does without: one after a savepoint, a value from a read that has failed, or the session of a lost response. */
-const optional: Covers = (difference, one, { expected }) => {
-  const { experiment, normals } = one;
+const optional: Covers = (difference, judged, { expected }) => {
+  const { experiment, normals } = judged;
   if (difference.type === 'missing') {
     const skipped = returnsToSavepoint(experiment) ? callsTo(unservedIn(normals[0], experiment), difference) : [];
     const isSkipped = skipped.some((call) => isInsert(call) === (difference.op === 'insert'));
     const isSession = rowsIn(expected, difference).some((row) => row.isSession);
     // A link that has been used up for that session is lost.
-    return isSkipped || (isSession && !hasSuccess(one) && one.seen.every(({ op }) => op === 'insert'));
+    return isSkipped || (isSession && !hasSuccess(judged) && judged.seen.every(({ op }) => op === 'insert'));
   }
   const isUnknown =
     difference.op === 'insert' &&
@@ -194,26 +197,27 @@ const optional: Covers = (difference, one, { expected }) => {
 };
 
 /** A call of a failed request that creates nothing, that another call may have undone, or that a key or an open row can find again. */
-const call: Covers = (difference, one, { differences, isNothing = false }) => {
-  if (difference.op !== 'call' || difference.type !== 'extra' || !hasFailure(one)) return false;
+const call: Covers = (difference, judged, { differences, isNothing = false }) => {
+  if (difference.op !== 'call' || difference.type !== 'extra' || !hasFailure(judged)) return false;
   const usualOf = ({ store, table }: Difference): ExperimentCall | undefined =>
-    callsIn(one).find(({ to, command }) => to === store && command === table);
+    callsIn(judged).find(({ to, command }) => to === store && command === table);
   const { made = [], undoing = [] } = Object.groupBy(
     differences.filter(({ op, type, store }) => op === 'call' && type === 'extra' && store === difference.store),
-    (other) => (usualOf(other) ? 'made' : 'undoing'),
+    (candidate) => (usualOf(candidate) ? 'made' : 'undoing'),
   );
   const usual = usualOf(difference);
   if (usual === undefined) return made.length > 0 || isNothing;
   const hasOneKey = usual.write === 'idempotent' && usual.hash !== undefined && difference.seen === 1;
-  const unfinished = unfinishedOf(one);
-  const isPending = difference.seen === 1 && !usual.isOneWay && unfinished.length > 0 && !isAbandoned(one, unfinished);
-  return undoing.length > 0 || hasOneKey || isPending || !isLasting(one.normals, usual);
+  const unfinished = unfinishedOf(judged);
+  const isPending =
+    difference.seen === 1 && !usual.isOneWay && unfinished.length > 0 && !isAbandoned(judged, unfinished);
+  return undoing.length > 0 || hasOneKey || isPending || !isLasting(judged.normals, usual);
 };
 
 /** A call with other content may only name other ids, count its attempts, report a failure, or lack what could not be read. */
-const content: Covers = ({ op, type, store }, one, { expected }) => {
+const content: Covers = ({ op, type, store }, judged, { expected }) => {
   if (op !== 'call' || type !== 'value') return false;
-  const { experiment, normals, seen } = one;
+  const { experiment, normals, seen } = judged;
   const idsIn = (changes: readonly Change[]): string =>
     String(
       changes
@@ -226,7 +230,7 @@ const content: Covers = ({ op, type, store }, one, { expected }) => {
     );
   const { action } = experiment;
   const mayExplain =
-    hasFailure(one) || action?.isRead || action?.point.to === store || meetsJob(normals[0], experiment);
+    hasFailure(judged) || action?.isRead || action?.point.to === store || meetsJob(normals[0], experiment);
   return !isInterruption(experiment) || mayExplain || idsIn(expected) !== idsIn(seen);
 };
 
@@ -246,16 +250,19 @@ const message: Covers = (difference, { normals: [normal], experiment }) => {
 const queue: Covers = (difference, { normals, experiment }) =>
   difference.type === 'missing' &&
   normals.some((normal) => {
-    const isOwn = (one: ExperimentCall): boolean => normal.isQueue(one.to) || placeUsedBy(one) === placeOf(difference);
-    const work = normal.calls.filter((one) => one.isJob && isWrite(one) && !isOwn(one));
+    const isOwn = (usual: ExperimentCall): boolean =>
+      normal.isQueue(usual.to) || placeUsedBy(usual) === placeOf(difference);
+    const work = normal.calls.filter((usual) => usual.isJob && isWrite(usual) && !isOwn(usual));
     // The write's only queue may be a table whose jobs stay as rows with a state.
-    const takes = (one: ExperimentCall): boolean => isUpdate(one) && work.some(({ from }) => from === one.from);
+    const takes = (usual: ExperimentCall): boolean => isUpdate(usual) && work.some(({ from }) => from === usual.from);
     const isJobRow =
       difference.op === 'insert' &&
-      normal.calls.every((one) => !normal.isQueue(one.to) && !normal.jobTables.has(placeUsedBy(one))) &&
-      normal.repeats.some(({ calls }) => callsTo(calls, difference).some((one) => one.isJob && takes(one)));
+      normal.calls.every((usual) => !normal.isQueue(usual.to) && !normal.jobTables.has(placeUsedBy(usual))) &&
+      normal.repeats.some(({ calls }) => callsTo(calls, difference).some((usual) => usual.isJob && takes(usual)));
     const unserved = unservedIn(normal, experiment);
-    return (isEntry(normal, difference) || isJobRow) && work.length > 0 && work.every((one) => !unserved.includes(one));
+    return (
+      (isEntry(normal, difference) || isJobRow) && work.length > 0 && work.every((usual) => !unserved.includes(usual))
+    );
   });
 
 /** A file too many. No transaction spans files and rows, so every design risks either that or a row without its file. */
@@ -267,5 +274,5 @@ const ALLOWANCES = Object.entries({ file, content, log, record, count, optional,
   Covers,
 ][];
 
-export const allowanceFor = (difference: Difference, one: Case, comparison: Comparison): Reason | undefined =>
-  ALLOWANCES.find(([, covers]) => covers(difference, one, comparison))?.[0];
+export const allowanceFor = (difference: Difference, judged: Case, comparison: Comparison): Reason | undefined =>
+  ALLOWANCES.find(([, covers]) => covers(difference, judged, comparison))?.[0];

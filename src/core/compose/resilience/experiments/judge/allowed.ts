@@ -35,11 +35,13 @@ const comparisonOf = (normal: NormalOutcome, expected: Outcome, seen: Outcome, i
 function orderedColumnsIn(normal: NormalOutcome, inTurn: readonly Change[]): Set<string> {
   const differencesIn = (row: Change): Difference[] =>
     differencesOf(
-      normal.effect.filter((one) => one.op === 'insert' && placeOf(one) === placeOf(row)),
+      normal.effect.filter((change) => change.op === 'insert' && placeOf(change) === placeOf(row)),
       [row],
     );
   const differences = inTurn.filter(({ op }) => op === 'insert').flatMap(differencesIn);
-  const columns = differences.flatMap((one) => (one.column === undefined ? [] : columnOf(one, one.column)));
+  const columns = differences.flatMap((difference) =>
+    difference.column === undefined ? [] : columnOf(difference, difference.column),
+  );
   return new Set(columns.filter((column) => !normal.counters.has(column)));
 }
 
@@ -52,7 +54,7 @@ function compareRetry(index: ExperimentIndex, experiment: Experiment): Compariso
   const normal = index.normalOf(write);
   const inTurn = index.hasIdentity(write) ? [] : index.like({ write, sent }).slice(0, 1);
   const volatile = new Set(inTurn.flatMap(({ changes }) => [...orderedColumnsIn(normal, normal.compared(changes))]));
-  const outcomeIn = (one: Experiment): Outcome => outcomeOf([normal], one, volatile);
+  const outcomeIn = (run: Experiment): Outcome => outcomeOf([normal], run, volatile);
   const [seen, isRefused] = [outcomeIn(experiment), !responses[1]?.isAcknowledged];
   const once = comparisonOf(normal, outcomeIn(normal.model ?? experiment), seen);
   // What the first request has left must not keep out a second one that is accepted in turn.
@@ -66,14 +68,14 @@ function compareRetry(index: ExperimentIndex, experiment: Experiment): Compariso
   const twice = creatingCallsOf(normal).length > 0 && !responses[0]?.isAcknowledged ? [] : inTurn;
   return [
     { ...once, isPossible: !isLockedOut, ...(doubt && { doubt }) },
-    ...twice.map((one) => comparisonOf(normal, outcomeIn(one), seen, !isLockedOut)),
+    ...twice.map((run) => comparisonOf(normal, outcomeIn(run), seen, !isLockedOut)),
   ];
 }
 
 /** No call fails while a replica lags, so the request has no reason to fail, or to respond with something else. */
 function respondsAsUsual({ repeats }: NormalOutcome, { responses }: Experiment): boolean {
   // The first repeat is compared with a single response, which cannot show what varies.
-  const varies = repeats.slice(1).some((one) => one.responses.some(({ isUnusual }) => isUnusual));
+  const varies = repeats.slice(1).some((experiment) => experiment.responses.some(({ isUnusual }) => isUnusual));
   return responses.every(({ isAcknowledged, isUnusual }) => isAcknowledged && (varies || !isUnusual));
 }
 
@@ -83,7 +85,7 @@ function compareSingle(index: ExperimentIndex, experiment: Experiment): Comparis
   const normal = index.normalOf(write);
   const seen = outcomeOf([normal], experiment);
   const isPossible = !isLeftOpen && (action?.type !== 'lag' || respondsAsUsual(normal, experiment));
-  const against = (one: Experiment): Comparison => comparisonOf(normal, outcomeOf([normal], one), seen, isPossible);
+  const against = (run: Experiment): Comparison => comparisonOf(normal, outcomeOf([normal], run), seen, isPossible);
   const everything = against(normal.model ?? experiment);
   if (responses.every(({ isAcknowledged }) => !isAcknowledged))
     return [everything, comparisonOf(normal, NOTHING, seen, isPossible), ...index.readsInPlaceOf(write).map(against)];
@@ -101,7 +103,7 @@ function compareLate(index: ExperimentIndex, experiment: Experiment): Comparison
   const late = comparisonOf(normal, NOTHING, outcomeOf([normal], experiment));
   const changed = index.setting.writes.flatMap((_, write) => index.normalOf(write).counted.map(({ to }) => to));
   const service = experiment.calls.find(({ role, to }) => role === 'read' && changed.includes(to))?.to;
-  const isCopy = (one: Difference): boolean => one.op === 'update' && one.seen?.by === undefined;
+  const isCopy = (difference: Difference): boolean => difference.op === 'update' && difference.seen?.by === undefined;
   const mayCopy = service !== undefined && late.differences.length > 0 && late.differences.every(isCopy);
   return mayCopy ? { ...late, doubt: message('resilience.write.refetched', { service }) } : late;
 }
@@ -125,32 +127,33 @@ function comparisonsAfterWorkers(index: ExperimentIndex, experiment: Experiment)
   const after = comparisonsOf(index, experiment);
   if (beforeWorkers === undefined || (isInterruption(experiment) && !queuesJob(index.normalOf(write)))) return after;
   const left = new Set(after.flatMap(({ differences }) => differences.map(subjectOf)));
-  const stillIn = (one: Comparison): Comparison => ({
-    ...one,
-    differences: one.differences.filter((difference) => left.has(subjectOf(difference))),
+  const stillIn = (comparison: Comparison): Comparison => ({
+    ...comparison,
+    differences: comparison.differences.filter((difference) => left.has(subjectOf(difference))),
   });
-  const [first, ...others] = comparisonsOf(index, { ...experiment, ...beforeWorkers });
-  return [stillIn(first), ...others.map(stillIn), ...after];
+  const [first, ...rest] = comparisonsOf(index, { ...experiment, ...beforeWorkers });
+  return [stillIn(first), ...rest.map(stillIn), ...after];
 }
 
 export function caseOf(index: ExperimentIndex, experiment: Experiment): Case {
   const { write, sent } = experiment;
   const normal = index.normalOf(write);
-  const normals: Case['normals'] = [normal, ...new Set(sent.map((one) => index.normalOf(one)))];
+  const normals: Case['normals'] = [normal, ...new Set(sent.map((sentWrite) => index.normalOf(sentWrite)))];
   const unserved = isRace(experiment) ? [] : unservedIn(normal, experiment);
-  const isNoise = (one: Difference): boolean => normals.some((own) => isBookkeeping(own, unserved, one));
-  const withoutNoise = (one: Comparison): Comparison => ({
-    ...one,
-    differences: one.differences.filter((difference) => !isNoise(difference)),
+  const isNoise = (difference: Difference): boolean =>
+    normals.some((sentNormal) => isBookkeeping(sentNormal, unserved, difference));
+  const withoutNoise = (comparison: Comparison): Comparison => ({
+    ...comparison,
+    differences: comparison.differences.filter((difference) => !isNoise(difference)),
   });
-  const [first, ...others] = comparisonsAfterWorkers(index, experiment);
+  const [first, ...rest] = comparisonsAfterWorkers(index, experiment);
   const repeats = index.repeatOf(write);
   const byReads = index.readsInPlaceOf(write).flatMap(({ changes }) => normal.compared(changes));
   return {
     experiment,
     normals,
     seen: outcomeOf(normals, experiment).changes,
-    comparisons: [withoutNoise(first), ...others.map(withoutNoise)],
+    comparisons: [withoutNoise(first), ...rest.map(withoutNoise)],
     byReads: byReads.every(({ op }) => op === 'update') ? byReads : [],
     pending: first.differences.filter(isNoise),
     ...(repeats && { repeats }),

@@ -11,9 +11,11 @@ export function repeatsCut(experiments: Experiments, experiment: Recorded): bool
     return false;
   const known = experiments
     .from(experiment.write)
-    .filter((one) => experiments.faultOf(one) === 'cut' && isConfirmed(experiments, one))
-    .flatMap((one) => experiments.causesOf(one));
-  return experiments.causesOf(experiment).every((cause) => known.some((one) => isSameCause(cause, one, false)));
+    .filter((run) => experiments.faultOf(run) === 'cut' && isConfirmed(experiments, run))
+    .flatMap((run) => experiments.causesOf(run));
+  return experiments
+    .causesOf(experiment)
+    .every((cause) => known.some((knownCause) => isSameCause(cause, knownCause, false)));
 }
 
 /** A wrong outcome counts if one of its kind came again, and a run without the fault after it was normal. */
@@ -22,7 +24,7 @@ export function isConfirmed(experiments: Experiments, experiment: Recorded): boo
   const [family] = experiments.causesOf(experiment).map(familyOf);
   const wrong = experiments
     .like(experiment)
-    .filter((one) => experiments.causesOf(one).some((cause) => familyOf(cause) === family));
+    .filter((run) => experiments.causesOf(run).some((cause) => familyOf(cause) === family));
   const control = experiments.like({ write, sent: [write] }).find(({ startMs }) => startMs > experiment.startMs);
   return (
     wrong.length > (repeatsCut(experiments, experiment) ? 0 : 1) &&
@@ -34,8 +36,8 @@ export function isConfirmed(experiments: Experiments, experiment: Recorded): boo
 
 /** Whether a repeat shows damage that the wrong outcomes before it lacked. Their longer wait may have seen it repaired. */
 export function addsCause(experiments: Experiments, repeat: Experiment): boolean {
-  const earlier = experiments.like(repeat).flatMap((one) => experiments.causesOf(one));
-  const isNew = (cause: Cause): boolean => !earlier.some((one) => isSameCause(cause, one, true));
+  const earlier = experiments.like(repeat).flatMap((experiment) => experiments.causesOf(experiment));
+  const isNew = (cause: Cause): boolean => !earlier.some((earlierCause) => isSameCause(cause, earlierCause, true));
   return earlier.length > 0 && experiments.causesOf(repeat).some(isNew);
 }
 

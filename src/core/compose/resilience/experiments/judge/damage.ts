@@ -20,8 +20,10 @@ export type Damage = Pick<Cause, 'kind' | 'trigger'> & {
   logs?: string[];
 };
 
-const isLacking = (one: Difference): boolean =>
-  one.type === 'missing' || isOtherState(one) || (one.column !== undefined && one.seen?.isEmpty === true);
+const isLacking = (difference: Difference): boolean =>
+  difference.type === 'missing' ||
+  isOtherState(difference) ||
+  (difference.column !== undefined && difference.seen?.isEmpty === true);
 
 /** A caller that times out during the hold, and sends its call again, needs no second request to store it twice. */
 function retriesHeldCall({ normals, experiment }: Case, differences: readonly Difference[]): boolean {
@@ -44,11 +46,16 @@ function surplusIn({ normals: [normal], experiment, seen }: Case, differences: r
     ...scopeOf([...normal.effect, ...transient]),
     ...normal.counted.map(({ to, command }) => `${to}: ${command}`),
   ]);
-  const own = differences.filter((one) => usual.has(subjectOf(one)));
-  const isCounter = (one: Difference): boolean =>
-    one.op === 'insert' && unserved.length === 0 && normal.counters.has(columnOf(one, one.column ?? ''));
-  const isOnlyMore = own.every(({ type }) => type === 'extra');
-  return own.filter((one) => (isOnlyMore || isSurplus(one) || isCounter(one)) && !halfway.includes(placeOf(one)));
+  const onUsualSubjects = differences.filter((difference) => usual.has(subjectOf(difference)));
+  const isCounter = (difference: Difference): boolean =>
+    difference.op === 'insert' &&
+    unserved.length === 0 &&
+    normal.counters.has(columnOf(difference, difference.column ?? ''));
+  const isOnlyMore = onUsualSubjects.every(({ type }) => type === 'extra');
+  return onUsualSubjects.filter(
+    (difference) =>
+      (isOnlyMore || isSurplus(difference) || isCounter(difference)) && !halfway.includes(placeOf(difference)),
+  );
 }
 
 /** An empty result shows as a deletion, a second row where one was looked up, or another value. */
@@ -57,37 +64,37 @@ function fallbackIn({ normals: [normal], experiment }: Case, differences: readon
   if (!action || action.isInRepeat || !goesOnWithoutRead(normal, experiment)) return [];
   // A job that gives up leaves its record unfinished, which is no fallback.
   if (meetsJob(normal, experiment) && differences.some(isLacking)) return [];
-  return differences.filter((one) =>
-    one.type === 'extra'
-      ? one.op === 'delete' || one.table === tableOf(action.point)
-      : one.type === 'value' && !(experiment.sent.length > 1 && isSurplus(one)),
+  return differences.filter((difference) =>
+    difference.type === 'extra'
+      ? difference.op === 'delete' || difference.table === tableOf(action.point)
+      : difference.type === 'value' && !(experiment.sent.length > 1 && isSurplus(difference)),
   );
 }
 
-function damageOfRetry(one: Case, { differences, reviews }: Verdict): Damage | null {
-  const { normals, experiment } = one;
+function damageOfRetry(judged: Case, { differences, reviews }: Verdict): Damage | null {
+  const { normals, experiment } = judged;
   const [normal] = normals;
-  const isLock = (other: Difference): boolean =>
-    other.op === 'update' ? other.type === 'extra' || isOtherState(other) : isLockIn(normal, other);
+  const isLock = (candidate: Difference): boolean =>
+    candidate.op === 'update' ? candidate.type === 'extra' || isOtherState(candidate) : isLockIn(normal, candidate);
   const locks = [...differences, ...reviews.map(({ difference }) => difference)].filter(isLock);
   const isKey = locks.some(({ store }) => normal.setting.keyStores.includes(store));
   if (locks.length > 0 && (isKey || !experiment.responses[1]?.isAcknowledged))
     return { kind: 'lost-work', trigger: isKey ? 'left-key' : 'left-row', differences: locks };
   const keyed = keyedCallsIn(normal, experiment).map(({ to, command }) => `${to}: ${command}`);
-  const renewed = differences.filter((other) => isSurplus(other) && keyed.includes(placeOf(other)));
+  const renewed = differences.filter((candidate) => isSurplus(candidate) && keyed.includes(placeOf(candidate)));
   return renewed.length > 0 ? { kind: 'repeated-write', trigger: 'renewed-key', differences: renewed } : null;
 }
 
-function damageOfRequest(one: Case, differences: Difference[]): Damage {
-  const { normals, experiment } = one;
+function damageOfRequest(judged: Case, differences: Difference[]): Damage {
+  const { normals, experiment } = judged;
   const [normal] = normals;
-  const [fallback, surplus] = [fallbackIn(one, differences), surplusIn(one, differences)];
+  const [fallback, surplus] = [fallbackIn(judged, differences), surplusIn(judged, differences)];
   if (fallback.length > 0) return { kind: 'false-success', trigger: 'fallback', differences: fallback };
   if (surplus.length > 0 && !experiment.action?.isRetried) return { kind: 'repeated-write', differences: surplus };
-  const scope = scopeOf([...normal.effect, ...transientIn(normal.calls, one.seen)]);
+  const scope = scopeOf([...normal.effect, ...transientIn(normal.calls, judged.seen)]);
   for (const name of gapsIn(normal, experiment)) scope.delete(name);
   const isOwn = (row: Change): boolean => !normal.isInQueue(row) && [...scopeOf([row])].some((name) => scope.has(name));
-  const kept = one.seen.filter(isOwn);
+  const kept = judged.seen.filter(isOwn);
   if (surplus.length > 0) {
     const isHalf = !experiment.responses[0]?.isAcknowledged && kept.some((row) => isMarked(row, normal.effect));
     const hasCall = surplus.some(({ op }) => op === 'call');
@@ -102,9 +109,9 @@ function damageOfRequest(one: Case, differences: Difference[]): Damage {
     differences.every(({ op }) => op === 'update');
   if (isUndone && !hasFailed) return { kind: 'repeated-write', differences };
   const kind = hasFailed ? 'partial-write' : kept.length === 0 ? 'false-success' : 'lost-work';
-  const isHalfway = (other: Difference): boolean =>
-    other.type === 'extra' && kept.some((row) => row.table === other.table);
-  if (!differences.some((other) => isLacking(other) || isHalfway(other)))
+  const isHalfway = (candidate: Difference): boolean =>
+    candidate.type === 'extra' && kept.some((row) => row.table === candidate.table);
+  if (!differences.some((candidate) => isLacking(candidate) || isHalfway(candidate)))
     return { kind, trigger: 'deviation', differences };
   const isLogged = kept.every((row) => row.op === 'insert' && normal.setting.logs?.includes(placeOf(row)));
   return {
@@ -114,21 +121,22 @@ function damageOfRequest(one: Case, differences: Difference[]): Damage {
   };
 }
 
-export function damageOf(one: Case, verdict: Verdict, isDeletion: boolean): Damage {
-  const { experiment, repeats } = one;
+export function damageOf(judged: Case, verdict: Verdict, isDeletion: boolean): Damage {
+  const { experiment, repeats } = judged;
   const [{ action }, { differences }] = [experiment, verdict];
   if (repeats === 'delivery' && !isDeletion) return { kind: 'repeated-write', differences };
   if (repeats) {
     const trigger = repeats === 'count' ? 'second-count' : isDeletion ? 'second-deletion' : 'second-transition';
-    const moved = differences.filter((other) => other.op === 'update' && other.seen?.by !== undefined);
+    const moved = differences.filter((candidate) => candidate.op === 'update' && candidate.seen?.by !== undefined);
     return { kind: 'repeated-write', trigger, differences: moved.length > 0 ? moved : differences };
   }
-  if (isRace(experiment)) return { kind: retriesHeldCall(one, differences) ? 'repeated-write' : 'race', differences };
+  if (isRace(experiment))
+    return { kind: retriesHeldCall(judged, differences) ? 'repeated-write' : 'race', differences };
   if (action?.expiresMs !== undefined) return { kind: 'lost-work', trigger: 'left-entry', differences };
   if (action?.hasReads) return { kind: 'partial-write', trigger: 'rolled-back', differences };
   if (comparesReads(experiment) || action?.type === 'lag' || action?.type === 'delay')
     return { kind: 'race', differences };
-  if (experiment.isLeftOpen && one.comparisons.some((allowed) => allowed.differences.length === 0))
+  if (experiment.isLeftOpen && judged.comparisons.some((allowed) => allowed.differences.length === 0))
     return { kind: 'pool-leak', trigger: 'left-open', differences: [] };
-  return (action?.isRetried && damageOfRetry(one, verdict)) || damageOfRequest(one, differences);
+  return (action?.isRetried && damageOfRetry(judged, verdict)) || damageOfRequest(judged, differences);
 }

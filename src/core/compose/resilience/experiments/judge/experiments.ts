@@ -38,7 +38,7 @@ export class Experiments extends ExperimentIndex {
   override add(event: RecordedEvent): void {
     if (event.type === 'write-relearned' && event.hasLateJob) {
       const earlier = new Experiments(this.setting, this.logs);
-      for (const one of this.events) earlier.add(one);
+      for (const recorded of this.events) earlier.add(recorded);
       this.superseded.set(event.write, earlier);
     }
     super.add(event);
@@ -62,18 +62,22 @@ export class Experiments extends ExperimentIndex {
   }
 
   #judgeAnew(experiment: Experiment): Judgement {
-    const one = caseOf(this, experiment);
-    const own = judge(one);
-    const isOpen = needsRetry(one, own);
+    const judged = caseOf(this, experiment);
+    const plainVerdict = judge(judged);
+    const isOpen = needsRetry(judged, plainVerdict);
     const retry = isOpen ? this.like(retryOf(experiment)).findLast(({ isInForce }) => isInForce) : undefined;
-    const final = isOpen ? afterRetry(one, own, retry && caseOf(this, retry)) : own;
+    const final = isOpen ? afterRetry(judged, plainVerdict, retry && caseOf(this, retry)) : plainVerdict;
     const lacksWork = final.state === 'weak' && final.differences.some(({ type }) => type === 'missing');
-    const doubt = lacksWork && scheduledDoubtOf(one.normals[0], experiment);
+    const doubt = lacksWork && scheduledDoubtOf(judged.normals[0], experiment);
     const verdict: Verdict = doubt ? { ...final, state: 'unclear', doubt } : final;
-    const damage = verdict.state === 'weak' ? damageOf(one, verdict, this.isDeletion(experiment.write)) : null;
+    const damage = verdict.state === 'weak' ? damageOf(judged, verdict, this.isDeletion(experiment.write)) : null;
     const differences = damage?.differences ?? [];
-    const others = [...verdict.differences, ...verdict.reviews.map(({ difference }) => difference), ...one.pending];
-    const remarks = others.filter((other) => !differences.includes(other));
+    const allDifferences = [
+      ...verdict.differences,
+      ...verdict.reviews.map(({ difference }) => difference),
+      ...judged.pending,
+    ];
+    const remarks = allDifferences.filter((difference) => !differences.includes(difference));
     return { ...verdict, kind: damage?.kind ?? null, damage, differences, remarks, needsRetry: isOpen && !retry };
   }
 
@@ -81,8 +85,8 @@ export class Experiments extends ExperimentIndex {
   #followsWeak({ write, sent, action }: Experiment): boolean {
     if (!action?.isRetried) return false;
     const { isRetried: _, ...fault } = action;
-    const firsts = [[write], sent].flatMap((some) => this.like({ write, sent: some, action: fault }));
-    return firsts.some((one) => one.isInForce && this.judge(one).kind);
+    const firsts = [[write], sent].flatMap((writes) => this.like({ write, sent: writes, action: fault }));
+    return firsts.some((experiment) => experiment.isInForce && this.judge(experiment).kind);
   }
 
   /** Empty unless the outcome is weak, or if the fault was not in force. */
@@ -92,15 +96,16 @@ export class Experiments extends ExperimentIndex {
     const { kind, differences, logs: logged } = damage;
     const trigger = TRIGGERS.find((type) => type === experiment.action?.type) ?? damage.trigger;
     const normal = this.normalOf(experiment.write);
-    const isCount = (one: Difference): boolean => kind !== 'race' && lacksSharedCount(normal, one);
-    const nameOf = (one: Difference): string => (normal.isInQueue(one) && !isCount(one) ? one.store : placeOf(one));
-    const isLogged = (one: Difference): boolean =>
-      isCount(one) || (one.op === 'insert' && isShared(this.setting, nameOf(one)));
+    const isCount = (difference: Difference): boolean => kind !== 'race' && lacksSharedCount(normal, difference);
+    const nameOf = (difference: Difference): string =>
+      normal.isInQueue(difference) && !isCount(difference) ? difference.store : placeOf(difference);
+    const isLogged = (difference: Difference): boolean =>
+      isCount(difference) || (difference.op === 'insert' && isShared(this.setting, nameOf(difference)));
     const compared = new Set(normal.effect.map(placeOf));
-    const { shared = [], own = [] } = Object.groupBy(differences, (one) =>
-      compared.size > 1 && isLogged(one) ? 'shared' : 'own',
+    const { shared = [], own = [] } = Object.groupBy(differences, (difference) =>
+      compared.size > 1 && isLogged(difference) ? 'shared' : 'own',
     );
-    const placesIn = (some: Difference[]): string[] => [...new Set(some.map(nameOf))].toSorted();
+    const placesIn = (listed: Difference[]): string[] => [...new Set(listed.map(nameOf))].toSorted();
     const isInJob = kind !== 'race' && meetsJob(normal, experiment);
     const cause = { kind, ...(isInJob && { isInJob }), ...(trigger && { trigger }) };
     // A success that no order allows is the damage, also if only a log shows a trace of it.

@@ -5,9 +5,9 @@ import { endsTransaction } from '../model/calls.ts';
 /** The calls on the connection of the failed statement. */
 export function callsAroundFailure({ calls }: Experiment): Record<'before' | 'after', Experiment['calls']> {
   const connection = calls.find(({ isUnserved }) => isUnserved)?.connection;
-  const own = calls.filter((call) => call.connection === connection);
-  const index = own.findIndex(({ isUnserved }) => isUnserved);
-  return { before: own.slice(0, index + 1), after: own.slice(index + 1) };
+  const connectionCalls = calls.filter((call) => call.connection === connection);
+  const index = connectionCalls.findIndex(({ isUnserved }) => isUnserved);
+  return { before: connectionCalls.slice(0, index + 1), after: connectionCalls.slice(index + 1) };
 }
 
 /** Whether the request has returned to a savepoint, and committed the rest. Both kinds of rollback have one name. */

@@ -8,8 +8,8 @@ import { isWrite } from '../model/calls.ts';
 import { hasJobs } from '../noise/steps.ts';
 import type { Comparison } from './verdict.ts';
 
-const isAt = (one: Difference, other: Difference): boolean =>
-  placeOf(one) === placeOf(other) && [undefined, other.column].includes(one.column);
+const isAt = (difference: Difference, counterpart: Difference): boolean =>
+  placeOf(difference) === placeOf(counterpart) && [undefined, counterpart.column].includes(difference.column);
 
 /**
  * For a follow-up that is refused once the job has ended, such as a cancellation. If it is acknowledged, the job must not replace
@@ -18,11 +18,11 @@ const isAt = (one: Difference, other: Difference): boolean =>
 function replacedIn(later: NormalOutcome, usual: Change[], interim: Change[], changes: Change[]): Difference[] {
   const [scope, unusual] = [scopeOf(later.effect), differencesOf(usual, changes)];
   return differencesOf(interim, changes).filter(
-    (one) =>
-      one.column !== undefined &&
-      one.expected?.isLabel === true &&
-      scope.has(columnOf(one, one.column)) &&
-      !unusual.some((other) => isAt(other, one)),
+    (difference) =>
+      difference.column !== undefined &&
+      difference.expected?.isLabel === true &&
+      scope.has(columnOf(difference, difference.column)) &&
+      !unusual.some((candidate) => isAt(candidate, difference)),
   );
 }
 
@@ -37,8 +37,8 @@ export function compareFollowUp(index: ExperimentIndex, experiment: Experiment):
   const { write, sent, changes, interim, responses, action } = experiment;
   const [normal, later] = [index.normalOf(write), index.normalOf(sent[1] ?? write)];
   const references = index.like({ write, sent }).filter(({ isInForce }) => isInForce);
-  const volatile = new Set(volatileColumns(references.map((one) => later.compared(normal.compared(one.changes)))));
-  const compared = (some: Change[]): Change[] => later.compared(normal.compared(some, volatile));
+  const volatile = new Set(volatileColumns(references.map((run) => later.compared(normal.compared(run.changes)))));
+  const compared = (rows: Change[]): Change[] => later.compared(normal.compared(rows, volatile));
   const expected = compared(references[0]?.changes ?? changes);
   const haveSucceeded = responses.every(({ isAcknowledged }) => isAcknowledged);
   if (haveSucceeded && references[0]?.responses[1]?.isAcknowledged === false)
@@ -59,20 +59,20 @@ export function compareFollowUp(index: ExperimentIndex, experiment: Experiment):
     difference.column === undefined
       ? isGone && difference.type === 'extra' && deleted.map(placeOf).includes(placeOf(difference))
       : scope.has(columnOf(difference, difference.column)) === (action?.type === 'follow-up');
-  const wasRight = (difference: Difference): boolean => !early.some((one) => isAt(one, difference));
-  const differsFrom = (some: Change[], difference: Difference): boolean =>
-    differencesOf(compared(some), compared(changes)).some((one) => isAt(one, difference));
+  const wasRight = (difference: Difference): boolean => !early.some((earlier) => isAt(earlier, difference));
+  const differsFrom = (rows: Change[], difference: Difference): boolean =>
+    differencesOf(compared(rows), compared(changes)).some((candidate) => isAt(candidate, difference));
   // A count of builds is rightly lower if one build serves both. That takes a job of the follow-up in the same table.
   const mayBeShared = ({ table, column = '' }: Difference): boolean =>
     later.effect.some(({ cells }) => cells[column]?.by !== undefined) &&
     later.calls.some((call) => call.isJob && isWrite(call) && tableOf(call) === table);
-  const isOutdated = (one: Difference): boolean =>
-    (hasJobs(later) || (one.column !== undefined && !one.expected?.isLabel)) &&
-    !mayBeShared(one) &&
-    differsFrom(interim ?? changes, one) &&
-    !differsFrom(normal.effect, one);
+  const isOutdated = (difference: Difference): boolean =>
+    (hasJobs(later) || (difference.column !== undefined && !difference.expected?.isLabel)) &&
+    !mayBeShared(difference) &&
+    differsFrom(interim ?? changes, difference) &&
+    !differsFrom(normal.effect, difference);
   const differences = (haveSucceeded ? differencesOf(expected, compared(changes)) : []).filter(
-    (one) => isUndone(one) && (wasRight(one) || isOutdated(one)),
+    (difference) => isUndone(difference) && (wasRight(difference) || isOutdated(difference)),
   );
   return { expected, isPossible: true, differences };
 }

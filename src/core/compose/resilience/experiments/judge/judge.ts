@@ -4,11 +4,11 @@ import type { Case, Comparison, Verdict } from './verdict.ts';
 
 const BEST_FIRST: Verdict['state'][] = ['fine', 'review', 'unclear', 'weak'];
 
-function verdictOn(one: Case, comparison: Comparison): Verdict {
+function verdictOn(judged: Case, comparison: Comparison): Verdict {
   const { isPossible, shown, doubt, loose = [] } = comparison;
   const all = comparison.differences.map((difference) => ({
     difference,
-    by: allowanceFor(difference, one, comparison),
+    by: allowanceFor(difference, judged, comparison),
   }));
   const differences = all.flatMap(({ by, difference }) => (by ? [] : difference));
   const reviews = all.flatMap(({ by, difference }) => (by ? { by, difference } : []));
@@ -18,9 +18,9 @@ function verdictOn(one: Case, comparison: Comparison): Verdict {
 }
 
 /** The verdict by the allowed outcome that comes closest. */
-export function judge(one: Case): Verdict {
+export function judge(judged: Case): Verdict {
   const rankOf = ({ state }: Verdict): number => BEST_FIRST.indexOf(state);
-  return one.comparisons
-    .map((comparison) => verdictOn(one, comparison))
+  return judged.comparisons
+    .map((comparison) => verdictOn(judged, comparison))
     .reduce((best, next) => (rankOf(next) < rankOf(best) ? next : best));
 }

@@ -6,7 +6,9 @@ import { callKey } from '../model/calls.ts';
 /** The calls from each of whose responses the write stores a new id, as from a charge. */
 export const creatingCallsOf = ({ counted, repeats }: NormalOutcome): ExperimentCall[] =>
   counted.filter((call) => {
-    const [first, second] = repeats.map(({ calls }) => calls.find((one) => callKey(one) === callKey(call))?.receipt);
+    const [first, second] = repeats.map(
+      ({ calls }) => calls.find((usual) => callKey(usual) === callKey(call))?.receipt,
+    );
     return first !== undefined && second !== undefined && first !== second;
   });
 
@@ -18,12 +20,12 @@ export const isFinal = ({ effect }: NormalOutcome, { isOneWay, command }: Experi
 /** Any other call may only ask a question, or leave a file to which nothing refers. */
 export const isLasting = (normals: readonly NormalOutcome[], call: ExperimentCall): boolean =>
   normals.some(
-    (normal) => isFinal(normal, call) || creatingCallsOf(normal).some((one) => callKey(one) === callKey(call)),
+    (normal) => isFinal(normal, call) || creatingCallsOf(normal).some((usual) => callKey(usual) === callKey(call)),
   );
 
 /** Those of the `usual` calls that the experiment has had served. */
 export const servedAmong = (usual: readonly ExperimentCall[], { calls }: Experiment): ExperimentCall[] =>
-  usual.filter((call) => calls.some((one) => !one.isUnserved && callKey(one) === callKey(call)));
+  usual.filter((call) => calls.some((made) => !made.isUnserved && callKey(made) === callKey(call)));
 
 export const createdIn = (normal: NormalOutcome, experiment: Experiment): boolean =>
   servedAmong(creatingCallsOf(normal), experiment).length > 0;

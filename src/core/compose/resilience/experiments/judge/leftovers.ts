@@ -9,9 +9,11 @@ const insertsInto = (changes: readonly Change[], place: Pick<Change, 'store' | '
 
 /** Whether a new row has another state than each of the `usual` ones, or a time where they have none, such as `deleted_at`. */
 export function isMarked(row: Change, usual: readonly Change[]): boolean {
-  const marks = (own: ChangedCell, other: Partial<ChangedCell> = {}): boolean =>
-    (own.isTime === true && !other.isTime) ||
-    (Boolean(own.isLabel && other.isLabel && !own.isNumbered) && own.masked === undefined && own.to !== other.to);
+  const marks = (cell: ChangedCell, counterpart: Partial<ChangedCell> = {}): boolean =>
+    (cell.isTime === true && !counterpart.isTime) ||
+    (Boolean(cell.isLabel && counterpart.isLabel && !cell.isNumbered) &&
+      cell.masked === undefined &&
+      cell.to !== counterpart.to);
   const models = insertsInto(usual, row);
   const differsFrom = ({ cells }: Change): boolean =>
     Object.entries(row.cells).some(([name, cell]) => marks(cell, cells[name]));

@@ -28,8 +28,8 @@ const noise = new WeakMap<NormalOutcome, Set<string>>();
 function noiseOf(normal: NormalOutcome): Set<string> {
   const known = noise.get(normal);
   if (known !== undefined) return known;
-  const [first, ...others] = normal.completeRepeats.map((repeat) => outcomeOf([normal], repeat));
-  const reviews = others.flatMap((repeat) => (first ? allBetween(first, repeat) : []));
+  const [first, ...laterOutcomes] = normal.completeRepeats.map((repeat) => outcomeOf([normal], repeat));
+  const reviews = laterOutcomes.flatMap((repeat) => (first ? allBetween(first, repeat) : []));
   const subjects = new Set(reviews.map(({ difference }) => subjectOf(difference)));
   noise.set(normal, subjects);
   return subjects;

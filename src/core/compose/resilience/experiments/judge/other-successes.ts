@@ -11,9 +11,9 @@ export function succeedsOtherwise(normal: NormalOutcome, { action, sent, respons
   if (action || isAcknowledged || status === null || status >= 400) return false;
   if (sent.length > 1 && sent.some((write) => write !== normal.repeats[0]?.write)) return false;
   const [usual, seen] = [normal.effect.filter((row) => !normal.isInQueue(row)), normal.compared(changes)];
-  const changed = differencesOf(sent.length > 1 ? normal.effect : [], seen).flatMap((one) => [
-    placeOf(one),
-    columnOf(one, one.column ?? ''),
+  const changed = differencesOf(sent.length > 1 ? normal.effect : [], seen).flatMap((difference) => [
+    placeOf(difference),
+    columnOf(difference, difference.column ?? ''),
   ]);
   return (
     usual.length > 0 &&

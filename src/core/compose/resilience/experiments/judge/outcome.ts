@@ -21,38 +21,38 @@ export const NOTHING: Outcome = { changes: [], varying: [], expiring: [], served
 
 /** The tables that only the polls of the idle project have written to. */
 function polledIn(normals: readonly NormalOutcome[], { calls }: Experiment): Set<string> {
-  const own = new Set(normals.flatMap(({ effect }) => effect.map(placeOf)));
-  const arePolls = (same: ExperimentCall[]): boolean => same.every((call) => normals[0]?.isPoll(call));
+  const changedPlaces = new Set(normals.flatMap(({ effect }) => effect.map(placeOf)));
+  const arePolls = (group: ExperimentCall[]): boolean => group.every((call) => normals[0]?.isPoll(call));
   const byPlace = [...Map.groupBy(calls.filter(isWrite), placeUsedBy)];
-  return new Set(byPlace.flatMap(([place, same]) => (!own.has(place) && arePolls(same) ? place : [])));
+  return new Set(byPlace.flatMap(([place, group]) => (!changedPlaces.has(place) && arePolls(group) ? place : [])));
 }
 
 function servedIn(normals: readonly NormalOutcome[], experiment: Experiment): Outcome['served'] {
   const calls = experiment.calls.filter(({ isUnserved }) => !isUnserved);
   const [made, served] = [Map.groupBy(calls, callKey), new Map<string, Served>()];
-  for (const [key, [first, ...same]] of Map.groupBy(
+  for (const [key, [first, ...rest]] of Map.groupBy(
     normals.flatMap(({ counted }) => counted),
     callKey,
   )) {
     if (first === undefined) continue;
-    const own = made.get(key) ?? [];
-    const count = timesServed(normals, [first, ...same], own);
-    const repeats = first.write === 'once' ? own.length - count : 0;
+    const madeCalls = made.get(key) ?? [];
+    const count = timesServed(normals, [first, ...rest], madeCalls);
+    const repeats = first.write === 'once' ? madeCalls.length - count : 0;
     served.set(key, {
       store: first.to,
       table: first.command ?? '',
       count,
       repeats,
-      contents: steadyContentsOf(normals, key, own),
+      contents: steadyContentsOf(normals, key, madeCalls),
     });
   }
   const unusual = calls.filter((call) => normals.every((normal) => normal.isUnusualWrite(call)));
-  for (const [key, [first, ...same]] of Map.groupBy(unusual, ({ to, command }) => `${to}: ${command}`))
+  for (const [key, [first, ...rest]] of Map.groupBy(unusual, ({ to, command }) => `${to}: ${command}`))
     if (first)
       served.set(key, {
         store: first.to,
         table: first.command ?? '',
-        count: same.length + 1,
+        count: rest.length + 1,
         repeats: 0,
         contents: [],
       });

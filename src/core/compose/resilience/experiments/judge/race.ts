@@ -14,7 +14,7 @@ function sumOf(first: readonly Change[], second: readonly Change[]): Change[] {
   const isSameRow = (a: Change, b: Change): boolean =>
     a.op === 'update' && b.op === 'update' && placeOf(a) === placeOf(b) && a.key === b.key;
   const merged = second.map((row) => {
-    const cells = { ...first.find((one) => isSameRow(one, row))?.cells };
+    const cells = { ...first.find((change) => isSameRow(change, row))?.cells };
     for (const [name, cell] of Object.entries(row.cells)) {
       const earlier = cells[name]?.by;
       // No recorded value stands for the sum, so only its amount can match.
@@ -22,14 +22,15 @@ function sumOf(first: readonly Change[], second: readonly Change[]): Change[] {
     }
     return { ...row, cells };
   });
-  return [...first.filter((one) => !second.some((row) => isSameRow(one, row))), ...merged];
+  return [...first.filter((change) => !second.some((row) => isSameRow(change, row))), ...merged];
 }
 
 /** Whether a number has moved by the expected amount, or a new row only has the next number, such as `ORD-0042`. */
-function addsUp(one: Difference): boolean {
-  if (one.column === undefined || !one.expected || !one.seen) return false;
-  if (one.op === 'insert') return Boolean(one.expected.isNumbered && one.seen.isNumbered) && !isOtherState(one);
-  return Math.abs((one.seen.by ?? NaN) - (one.expected.by ?? NaN)) < EPSILON;
+function addsUp(difference: Difference): boolean {
+  if (difference.column === undefined || !difference.expected || !difference.seen) return false;
+  if (difference.op === 'insert')
+    return Boolean(difference.expected.isNumbered && difference.seen.isNumbered) && !isOtherState(difference);
+  return Math.abs((difference.seen.by ?? NaN) - (difference.expected.by ?? NaN)) < EPSILON;
 }
 
 const acknowledgedIn = ({ sent, responses }: Experiment): number[] =>
@@ -41,15 +42,18 @@ const acknowledgedIn = ({ sent, responses }: Experiment): number[] =>
  */
 export function compareRace(index: ExperimentIndex, experiment: Experiment): Case['comparisons'] | null {
   const { write, sent } = experiment;
-  const [normals, references] = [[...new Set(sent)].map((one) => index.normalOf(one)), index.referencesOf(experiment)];
-  const orders = Map.groupBy(references, (one) => String(one.sent));
+  const [normals, references] = [
+    [...new Set(sent)].map((sentWrite) => index.normalOf(sentWrite)),
+    index.referencesOf(experiment),
+  ];
+  const orders = Map.groupBy(references, (run) => String(run.sent));
   const volatile = new Set(
-    [...orders.values()].flatMap((same) => volatileColumns(same.map((one) => outcomeOf(normals, one).changes))),
+    [...orders.values()].flatMap((group) => volatileColumns(group.map((run) => outcomeOf(normals, run).changes))),
   );
-  const outcomeIn = (one: Experiment): Outcome => outcomeOf(normals, one, volatile);
+  const outcomeIn = (run: Experiment): Outcome => outcomeOf(normals, run, volatile);
   const [seen, acknowledged] = [outcomeIn(experiment), acknowledgedIn(experiment)];
-  const [first = [], second = []] = sent.map((one) =>
-    (orders.get(String(one)) ?? []).slice(0, 1).flatMap((alone) => outcomeIn(alone).changes),
+  const [first = [], second = []] = sent.map((sentWrite) =>
+    (orders.get(String(sentWrite)) ?? []).slice(0, 1).flatMap((alone) => outcomeIn(alone).changes),
   );
   // A client that began after the first one had finished was refused in an earlier step, so both must not simply succeed.
   const exceedsLimit = (reference: Experiment): boolean =>
@@ -60,12 +64,17 @@ export function compareRace(index: ExperimentIndex, experiment: Experiment): Cas
   const deleteOneRecord =
     index.areDeletions(experiment) && differencesOf(first, second).every(({ type }) => type === 'value');
   const accepts = (reference: Experiment): boolean =>
-    acknowledged.every((own) => acknowledgedIn(reference).some((one) => one === own || deleteOneRecord));
+    acknowledged.every((ackedWrite) =>
+      acknowledgedIn(reference).some((referenceWrite) => referenceWrite === ackedWrite || deleteOneRecord),
+    );
   const sizeOf = (differences: readonly Difference[]): number =>
-    differences.filter((one) => normals.every((normal) => !isBookkeeping(normal, [], one))).length;
+    differences.filter((difference) => normals.every((normal) => !isBookkeeping(normal, [], difference))).length;
   const nothing: Experiment = { ...experiment, sent: [], changes: [], expiring: [], calls: [] };
-  const [closest, ...others] = [...references, nothing]
-    .filter((one) => one.sent.length >= acknowledged.length && acknowledged.every((own) => one.sent.includes(own)))
+  const [closest, ...rest] = [...references, nothing]
+    .filter(
+      (run) =>
+        run.sent.length >= acknowledged.length && acknowledged.every((ackedWrite) => run.sent.includes(ackedWrite)),
+    )
     .map((reference) => ({
       expected: outcomeIn(reference).changes,
       isNothing: reference === nothing,
@@ -74,5 +83,5 @@ export function compareRace(index: ExperimentIndex, experiment: Experiment): Cas
       isPossible: accepts(reference) && !exceedsLimit(reference),
     }))
     .toSorted((a, b) => Number(b.isPossible) - Number(a.isPossible) || sizeOf(a.differences) - sizeOf(b.differences));
-  return closest ? [closest, ...others] : null;
+  return closest ? [closest, ...rest] : null;
 }

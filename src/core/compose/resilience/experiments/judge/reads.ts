@@ -40,12 +40,15 @@ function staleAfterReads(references: readonly Experiment[], experiment: Experime
 /** A list has the entries of two writes in the order of their commits or their jobs. A text that has only changed places is not stale. */
 const withoutReordered = (fields: readonly Difference[]): Difference[] =>
   fields.filter(
-    (one) =>
-      one.op !== 'update' ||
-      one.expected?.by !== undefined ||
+    (difference) =>
+      difference.op !== 'update' ||
+      difference.expected?.by !== undefined ||
       !fields.some(
-        (other) =>
-          other.op === 'update' && placeOf(other) === placeOf(one) && other.seen && other.seen.to === one.expected?.to,
+        (candidate) =>
+          candidate.op === 'update' &&
+          placeOf(candidate) === placeOf(difference) &&
+          candidate.seen &&
+          candidate.seen.to === difference.expected?.to,
       ),
   );
 
@@ -66,7 +69,9 @@ function staleAfterWrite(
       ({ store, op }) => op === 'update' && !normal.setting.keyStores.includes(store),
     )
       ? []
-      : withoutReordered(differencesOf(reference.shown ?? [], shown)).filter((one) => !hasField(moved, one)),
+      : withoutReordered(differencesOf(reference.shown ?? [], shown)).filter(
+          (difference) => !hasField(moved, difference),
+        ),
   );
   return staleByAll(stale, inTurn, experiment);
 }
@@ -103,21 +108,23 @@ function unlessFailed(reads: readonly Change[]): Comparison {
 /** The reads whose status is neither that from before the write, nor that of the reference. */
 function failedIn({ shown = [] }: Experiment, reference: Experiment): Change[] {
   const usualOf = (key: number): number | undefined =>
-    reference.shown?.find((one) => one.key === key)?.cells[STATUS]?.to;
+    reference.shown?.find((change) => change.key === key)?.cells[STATUS]?.to;
   return shown.filter(({ key, cells }) => ![undefined, usualOf(key)].includes(cells[STATUS]?.to));
 }
 
-const hasField = (some: readonly Difference[], one: Difference): boolean =>
-  some.some((other) => placeOf(other) === placeOf(one) && other.column === one.column);
+const hasField = (candidates: readonly Difference[], difference: Difference): boolean =>
+  candidates.some((candidate) => placeOf(candidate) === placeOf(difference) && candidate.column === difference.column);
 
 /** Takes the fields that are stale by each reference. */
 function staleByAll(
-  [first = [], ...others]: readonly Difference[][],
+  [first = [], ...laterRepeats]: readonly Difference[][],
   [reference]: readonly Experiment[],
   experiment: Experiment,
 ): Comparison {
   if (!reference || !experiment.responses.every(({ isAcknowledged }) => isAcknowledged)) return unlessFailed([]);
-  const differences = first.filter((one) => others.every((stale) => hasField(stale, one)));
+  const differences = first.filter((difference) => laterRepeats.every((stale) => hasField(stale, difference)));
   if (differences.length > 0) return { ...FRESH, differences };
-  return unlessFailed(failedIn(experiment, reference).filter((one) => readsShowing(reference).includes(placeOf(one))));
+  return unlessFailed(
+    failedIn(experiment, reference).filter((change) => readsShowing(reference).includes(placeOf(change))),
+  );
 }

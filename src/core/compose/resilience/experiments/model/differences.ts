@@ -69,12 +69,12 @@ function compareDeletes(table: Table, expected: Change[], seen: Change[]): Diffe
 function compareUpdates(table: Table, expected: Change[], seen: Change[]): Difference[] {
   const [wanted, found] = [expected, seen].map((rows) => Map.groupBy(rows, ({ key }) => key));
   return [...new Set([...expected, ...seen].map(({ key }) => key))].flatMap((key) => {
-    const [own, others] = [wanted?.get(key) ?? [], found?.get(key) ?? []];
-    const { values, paired } = pairRows(table, 'update', own, others);
+    const [expectedRows, seenRows] = [wanted?.get(key) ?? [], found?.get(key) ?? []];
+    const { values, paired } = pairRows(table, 'update', expectedRows, seenRows);
     return [
       ...values,
-      ...own.flatMap((row) => (paired.has(row) ? [] : compareCells(table, 'update', row.cells, {}))),
-      ...others.flatMap((row) => (paired.has(row) ? [] : compareCells(table, 'update', {}, row.cells))),
+      ...expectedRows.flatMap((row) => (paired.has(row) ? [] : compareCells(table, 'update', row.cells, {}))),
+      ...seenRows.flatMap((row) => (paired.has(row) ? [] : compareCells(table, 'update', {}, row.cells))),
     ];
   });
 }
@@ -114,10 +114,10 @@ function pairRows(
     (a, b) => a.values.length - b.values.length || (a.values.length === 0 ? choicesOf(a) - choicesOf(b) : 0),
   );
   const paired = new Set<Change>();
-  const values = pairs.flatMap(({ wanted, found, values: own }) => {
+  const values = pairs.flatMap(({ wanted, found, values: cellValues }) => {
     if (paired.has(wanted) || paired.has(found)) return [];
     paired.add(wanted).add(found);
-    return own;
+    return cellValues;
   });
   return { values, paired };
 }
@@ -136,7 +136,9 @@ function compareInserts(table: Table, expected: Change[], seen: Change[]): Diffe
 /** The cells of each side that the other lacks, where equal ones count separately. */
 function unmatched(sides: ChangedCell[][], keyOf: (cell: ChangedCell) => number): ChangedCell[][] {
   const groups = sides.map((cells) => Map.groupBy(cells, keyOf));
-  return groups.map((own, side) => [...own].flatMap(([key, cells]) => cells.slice(groups[1 - side]?.get(key)?.length)));
+  return groups.map((sideGroups, side) =>
+    [...sideGroups].flatMap(([key, cells]) => cells.slice(groups[1 - side]?.get(key)?.length)),
+  );
 }
 
 /** For each column, a value that only one side has. It does not show two rows that have swapped a value. */
@@ -158,8 +160,8 @@ function compareColumns(table: Table, expected: Change[], seen: Change[]): Diffe
 function repeatedValuesIn(table: Table, expected: Change[], seen: Change[]): Difference[] {
   return Object.keys(expected[0]?.cells ?? {}).flatMap((column): Difference | [] => {
     const [wanted = [], found = []] = [expected, seen].map((rows) => rows.flatMap(({ cells }) => cells[column] ?? []));
-    const repeat = found.findLast(({ to }, index) => found.findIndex((one) => one.to === to) < index);
-    const lost = wanted.findLast(({ to, masked }) => masked !== STAMP && found.every((one) => one.to !== to));
+    const repeat = found.findLast(({ to }, index) => found.findIndex((cell) => cell.to === to) < index);
+    const lost = wanted.findLast(({ to, masked }) => masked !== STAMP && found.every((cell) => cell.to !== to));
     const hasFewer = new Set(found.map(({ to }) => to)).size < new Set(wanted.map(({ to }) => to)).size;
     return repeat && lost && hasFewer
       ? { ...table, type: 'value', op: 'insert', column, expected: lost, seen: repeat }
@@ -168,9 +170,9 @@ function repeatedValuesIn(table: Table, expected: Change[], seen: Change[]): Dif
 }
 
 /** The columns in which repeats of one experiment differ, such as times and random values. */
-export function volatileColumns([first = [], ...others]: readonly (readonly Change[])[]): string[] {
-  return others
-    .flatMap((other) => differencesOf(first, other))
+export function volatileColumns([first = [], ...laterRepeats]: readonly (readonly Change[])[]): string[] {
+  return laterRepeats
+    .flatMap((repeat) => differencesOf(first, repeat))
     .flatMap((difference) => (difference.column === undefined ? [] : columnOf(difference, difference.column)));
 }
 
@@ -188,4 +190,5 @@ export const isSurplus = (difference: Difference): boolean =>
     : (difference.seen?.by ?? 0) / (difference.expected?.by ?? Infinity) > 1;
 
 /** The column of an existing row, or else the table, as `scopeOf` names them. */
-export const subjectOf = (one: Difference): string => (one.op === 'update' ? columnOf(one, one.column) : placeOf(one));
+export const subjectOf = (difference: Difference): string =>
+  difference.op === 'update' ? columnOf(difference, difference.column) : placeOf(difference);

@@ -52,8 +52,8 @@ function withRenewedTimes(rows: readonly RowChange[]): RowChange[] {
   const groups = Map.groupBy(rows, (row, index) =>
     row.key.length > 0 ? index : JSON.stringify([placeOf(row), steadyIn(row)]),
   );
-  return [...groups.values()].flatMap((same) => {
-    const { removed = [], added = [] } = Object.groupBy(same, ({ after }) => (after ? 'added' : 'removed'));
+  return [...groups.values()].flatMap((group) => {
+    const { removed = [], added = [] } = Object.groupBy(group, ({ after }) => (after ? 'added' : 'removed'));
     const renewed = removed
       .slice(0, added.length)
       .map((row, index) => ({ ...row, key: steadyIn(row).map(([name]) => name), after: added[index]?.after ?? null }));
@@ -63,11 +63,11 @@ function withRenewedTimes(rows: readonly RowChange[]): RowChange[] {
 
 /** The column that has risen by one, if the row has no other amount, such as a capacity. */
 function soleCountIn({ key, before, after }: RowChange): string | undefined {
-  const [[name, value] = [], ...others] = Object.entries(after ?? {}).filter(
-    ([one, cell]) =>
-      typeof cell === 'number' && cell !== 0 && !key.includes(one) && !isKeyName(one) && !TIME.test(String(cell)),
+  const [[name, value] = [], ...rest] = Object.entries(after ?? {}).filter(
+    ([column, cell]) =>
+      typeof cell === 'number' && cell !== 0 && !key.includes(column) && !isKeyName(column) && !TIME.test(String(cell)),
   );
-  return name !== undefined && others.length === 0 && value === Number(before?.[name] ?? 0) + 1 ? name : undefined;
+  return name !== undefined && rest.length === 0 && value === Number(before?.[name] ?? 0) + 1 ? name : undefined;
 }
 
 /** The values of a run. They may be personal data, so this must stay in memory. */
@@ -77,9 +77,9 @@ export class Values {
 
   /** The value as it is shown to the user. A long one begins shortly before it differs from the value `beside` it. */
   textOf(id: number, beside = id): string {
-    const [whole = '', other = ''] = [this.#texts[id], this.#texts[beside]];
+    const [whole = '', compared = ''] = [this.#texts[id], this.#texts[beside]];
     let shared = 0;
-    while (id !== beside && shared < whole.length && whole[shared] === other[shared]) shared += 1;
+    while (id !== beside && shared < whole.length && whole[shared] === compared[shared]) shared += 1;
     const excerpt = shared < SHOWN_MAX - 1 ? whole : `…${whole.slice(shared - SHOWN_MAX / 2)}`;
     const text = excerpt.replaceAll(/\p{Cc}/gu, ' ');
     return text.length > SHOWN_MAX ? `${text.slice(0, SHOWN_MAX - 1)}…` : text;
@@ -108,8 +108,8 @@ export class Values {
           prepared.filter(({ before }) => before === null),
           placeOf,
         ),
-      ].flatMap(([place, same]) =>
-        same.map((row, index) => [`${place} ${identityOf(row)}`, `new row ${index + 1}`] as const),
+      ].flatMap(([place, group]) =>
+        group.map((row, index) => [`${place} ${identityOf(row)}`, `new row ${index + 1}`] as const),
       ),
     );
     const isIssued = (value: Cell): boolean =>

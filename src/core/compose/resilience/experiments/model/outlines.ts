@@ -27,7 +27,7 @@ const DEPTH_MAX = 8;
 export function leavesOf(value: unknown, path: string[] = []): [string, Cell][] {
   if (typeof value !== 'object' || value === null || path.length >= DEPTH_MAX)
     return [[path.join('.'), typeof value === 'object' ? JSON.stringify(value) : (value as Cell)]];
-  return Object.entries(value).flatMap(([name, one]) => leavesOf(one, [...path, name]));
+  return Object.entries(value).flatMap(([name, child]) => leavesOf(child, [...path, name]));
 }
 
 /** By path, the values of a JSON text, without their times and generated ids. */

@@ -69,7 +69,7 @@ export class ExperimentIndex {
 
   #supersede(write: number): void {
     this.blindSpots.delete(write);
-    for (const one of this.#all.keys()) if (this.parentOf(one) === write) this.#all.delete(one);
+    for (const known of this.#all.keys()) if (this.parentOf(known) === write) this.#all.delete(known);
     for (const fault of this.setting.faults) this.#tested.delete(`${write} ${fault}`);
     this.#normals.delete(write);
   }
@@ -114,7 +114,7 @@ export class ExperimentIndex {
 
   /** Those that followed the same plan. */
   like(plan: ExperimentPlan): Recorded[] {
-    return this.from(plan.write).filter((one) => planKey(one) === planKey(plan));
+    return this.from(plan.write).filter((experiment) => planKey(experiment) === planKey(plan));
   }
 
   isTested(write: number, fault: WriteFault): boolean {
@@ -147,7 +147,9 @@ export class ExperimentIndex {
 
   /** The experiments that have sent a read in the write's place. */
   readsInPlaceOf(write: number): Recorded[] {
-    return [...this.#derived.values()].flatMap((one) => (one.isRead && one.of === write ? this.from(one.write) : []));
+    return [...this.#derived.values()].flatMap((event) =>
+      event.isRead && event.of === write ? this.from(event.write) : [],
+    );
   }
 
   /** Why a late write must change nothing more. */
@@ -203,7 +205,7 @@ export class ExperimentIndex {
   /** Whether both requests of a race delete. Two users may end one friendship, with any method. */
   areDeletions(race: ExperimentPlan): boolean {
     const endsRelation =
-      race.sent.some((one) => this.setupOf(one) === 'mutual') &&
+      race.sent.some((sentWrite) => this.setupOf(sentWrite) === 'mutual') &&
       this.normalOf(race.write).effect.some(({ op }) => op === 'delete');
     return this.writesIn(race).length === 1 && (this.isDeletion(race.write) || endsRelation);
   }
@@ -214,12 +216,16 @@ export class ExperimentIndex {
 
   /** The experiments without a fault with which one of two simultaneous writes is compared. */
   referencesOf({ write, sent }: ExperimentPlan): Recorded[] {
-    const orders = [sent, sent.toReversed(), ...sent.map((one) => [one])].map(String);
-    return this.from(write).filter((one) => !one.action && one.isInForce && orders.includes(String(one.sent)));
+    const orders = [sent, sent.toReversed(), ...sent.map((sentWrite) => [sentWrite])].map(String);
+    return this.from(write).filter(
+      (experiment) => !experiment.action && experiment.isInForce && orders.includes(String(experiment.sent)),
+    );
   }
 
   /** The experiments that sent these writes in turn, with reads only before and after them. */
   readsAround({ write, sent }: ExperimentPlan): Recorded[] {
-    return this.from(write).filter((one) => one.action?.type === 'read-around' && String(one.sent) === String(sent));
+    return this.from(write).filter(
+      (experiment) => experiment.action?.type === 'read-around' && String(experiment.sent) === String(sent),
+    );
   }
 }

@@ -11,7 +11,7 @@ const storedIn = (changes: readonly Change[], place: string): number =>
 
 /** Whether none of the request's rows is left in the table, or fewer than in one of its plain repeats. */
 export const hasLostRows = (repeats: readonly Experiment[], changes: readonly Change[], place: string): boolean =>
-  storedIn(changes, place) < Math.max(1, ...repeats.map((one) => storedIn(one.changes, place)));
+  storedIn(changes, place) < Math.max(1, ...repeats.map((experiment) => storedIn(experiment.changes, place)));
 
 /** The tables from which another service's job has taken a new row. `repeats` are the plain ones of the writes that were sent. */
 export function queuesIn(repeats: readonly Experiment[], { action, responses, calls, changes }: Experiment): string[] {
@@ -20,12 +20,15 @@ export function queuesIn(repeats: readonly Experiment[], { action, responses, ca
   // A usual row may also be missing because of the fault, or of a second request.
   const wasStored = (insert: ExperimentCall): boolean =>
     !broken.has(insert.connection) &&
-    (hasSucceeded || repeats.every((one) => one.calls.every((call) => callKey(call) !== callKey(insert))));
+    (hasSucceeded ||
+      repeats.every((experiment) => experiment.calls.every((call) => callKey(call) !== callKey(insert))));
   const isHandedTo = (job: ExperimentCall, call: ExperimentCall): boolean =>
     isInsert(call) && call.from !== job.from && placeUsedBy(call) === placeUsedBy(job) && wasStored(call);
   // A worker that normally leaves the row, and deletes it after a failure of its own, takes the write back.
   const isCompensation = (job: ExperimentCall): boolean => {
-    const usual = repeats.flatMap((one) => one.calls.filter((call) => call.from === job.from && isWrite(call)));
+    const usual = repeats.flatMap((experiment) =>
+      experiment.calls.filter((call) => call.from === job.from && isWrite(call)),
+    );
     return (
       usual.length > 0 &&
       !usual.some((call) => isDelete(call) && placeUsedBy(call) === placeUsedBy(job)) &&
@@ -54,14 +57,14 @@ export function withoutExpired(
   polls: readonly ExperimentCall[],
 ): Change[] {
   const keys = new Set(polls.map(callKey));
-  const own = calls.filter((call) => isWrite(call) && !keys.has(callKey(call)));
+  const writeCalls = calls.filter((call) => isWrite(call) && !keys.has(callKey(call)));
   // A deletion may cascade into the table, a function may do anything, and an update may mark a row for the cleanup.
   const removesNothing = (call: ExperimentCall, cleanup: ExperimentCall): boolean =>
     call.to !== cleanup.to ||
     isInsert(call) ||
     endsTransaction(call) ||
     (isUpdate(call) && tableOf(call) !== tableOf(cleanup));
-  const cleaned = polls.filter((poll) => isDelete(poll) && own.every((call) => removesNothing(call, poll)));
+  const cleaned = polls.filter((poll) => isDelete(poll) && writeCalls.every((call) => removesNothing(call, poll)));
   const places = new Set(cleaned.map(placeUsedBy));
   return changes.filter((row) => row.op !== 'delete' || !places.has(placeOf(row)));
 }

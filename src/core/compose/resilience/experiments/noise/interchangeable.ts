@@ -6,7 +6,7 @@ type Sets<Item> = Map<string, Set<Item>>;
 
 const setsOf = <Item>(entries: [string, Item][]): Sets<Item> =>
   new Map(
-    [...Map.groupBy(entries, ([name]) => name)].map(([name, same]) => [name, new Set(same.map(([, one]) => one))]),
+    [...Map.groupBy(entries, ([name]) => name)].map(([name, group]) => [name, new Set(group.map(([, item]) => item))]),
   );
 
 const pathOf = (change: Change, parts: string[], depth: number): string =>
@@ -36,9 +36,9 @@ const rowsIn = (changes: readonly Change[]): Sets<number> =>
 function steadyPartsOf<Item>([first, ...later]: Sets<Item>[]): Sets<Item> {
   const parts: Sets<Item> = new Map();
   for (const [name, items] of first ?? [])
-    for (const others of later.flatMap((sets) => sets.get(name) ?? [])) {
-      const steady = [...(parts.get(name) ?? items)].filter((item) => others.has(item));
-      if (others.size === items.size && items.size <= PAIRED_ROWS_MAX && steady.length < items.size)
+    for (const laterItems of later.flatMap((sets) => sets.get(name) ?? [])) {
+      const steady = [...(parts.get(name) ?? items)].filter((item) => laterItems.has(item));
+      if (laterItems.size === items.size && items.size <= PAIRED_ROWS_MAX && steady.length < items.size)
         parts.set(name, new Set(steady));
     }
   return parts;

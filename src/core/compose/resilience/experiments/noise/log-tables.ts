@@ -10,12 +10,12 @@ export const isShared = ({ writes, logs = [] }: Setting, place: string): boolean
   logs.includes(place) || writes.filter(({ appended }) => appended.includes(place)).length >= SHARED_BY_MIN;
 
 /** Whether a count is missing that many writes raise by one in a key store, such as a statistic. */
-export function lacksSharedCount({ setting, effect }: NormalOutcome, one: Difference): boolean {
-  const rows = effect.filter((row) => placeOf(row) === placeOf(one));
+export function lacksSharedCount({ setting, effect }: NormalOutcome, difference: Difference): boolean {
+  const rows = effect.filter((row) => placeOf(row) === placeOf(difference));
   return (
-    one.type === 'missing' &&
-    setting.keyStores.includes(one.store) &&
-    isShared(setting, placeOf(one)) &&
+    difference.type === 'missing' &&
+    setting.keyStores.includes(difference.store) &&
+    isShared(setting, placeOf(difference)) &&
     rows.length > 0 &&
     rows.every(({ cells }) => cells['value']?.isNext)
   );

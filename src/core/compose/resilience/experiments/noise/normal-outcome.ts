@@ -61,14 +61,14 @@ function partedColumnsIn(repeats: readonly Change[][]): string[] {
   });
 }
 
-/** The rows of `two` with a number that has moved as in `one`, but in another row, such as a random shard of a counter. */
-function movedElsewhere(one: readonly Change[], two: readonly Change[]): Change[] {
+/** The rows of `secondChanges` with a number that has moved as in `firstChanges`, but in another row, such as a random shard of a counter. */
+function movedElsewhere(firstChanges: readonly Change[], secondChanges: readonly Change[]): Change[] {
   const movesOf = (row: Change): string[] =>
     Object.entries(row.cells).flatMap(([name, { by }]) =>
       row.op === 'update' && by ? `${columnOf(row, name)} ${by}` : [],
     );
-  const [moves, varying] = [new Set(one.flatMap(movesOf)), volatileColumns([one, two])];
-  return two.filter((row) =>
+  const [moves, varying] = [new Set(firstChanges.flatMap(movesOf)), volatileColumns([firstChanges, secondChanges])];
+  return secondChanges.filter((row) =>
     movesOf(row).some((move) => moves.has(move) && varying.includes(move.replace(/ \S+$/, ''))),
   );
 }
@@ -136,7 +136,9 @@ export class NormalOutcome {
     this.#outlined = new Set(volatileColumns(repeats.map(({ changes }) => this.#interchangeable.unnamed(changes))));
     for (const column of partedColumnsIn(repeats.slice(0, 2).map(({ changes }) => this.#generalized(changes))))
       this.#parted.add(column);
-    const [one = [], two = one] = repeats.slice(0, 2).map(({ changes }) => this.#generalized(changes));
+    const [firstChanges = [], secondChanges = firstChanges] = repeats
+      .slice(0, 2)
+      .map(({ changes }) => this.#generalized(changes));
     this.#polls = new Set(background.map(callKey));
     const earlier = new Set(numbered(first?.calls ?? []).map(pointKey));
     const calls = numbered(second?.calls ?? []).filter(
@@ -144,33 +146,37 @@ export class NormalOutcome {
     );
     // A slow poll can fall into both repeats, so a queue counts only if the write gives it something.
     const fed = new Set([
-      ...two.map(({ store }) => store),
-      ...calls.flatMap((one) => (one.write || !one.isJob ? one.to : [])),
+      ...secondChanges.map(({ store }) => store),
+      ...calls.flatMap((call) => (call.write || !call.isJob ? call.to : [])),
     ]);
     this.calls = withoutIdlePolls(calls, this.#queues, repeats.slice(0, 2)).filter(
       ({ to }) => !this.isQueue(to) || fed.has(to),
     );
     const foreign = backgroundTablesIn(setting, this.calls).filter((place) =>
-      two.some((row) => placeOf(row) === place),
+      secondChanges.some((row) => placeOf(row) === place),
     );
-    const counts = differencesOf(one, two).filter(({ column }) => column === undefined);
-    const moved = [...counts, ...movedElsewhere(one, two)];
+    const counts = differencesOf(firstChanges, secondChanges).filter(({ column }) => column === undefined);
+    const moved = [...counts, ...movedElsewhere(firstChanges, secondChanges)];
     this.unsteady = new Set([...moved.filter(({ store }) => !this.isQueue(store)).map(placeOf), ...foreign]);
     this.#leftOut = new Set([...counts.map(placeOf), ...foreign]);
     this.completeRepeats = repeats.filter((repeat, index) => index < 2 || this.#isComplete(repeat));
-    const all = [one, two, ...this.completeRepeats.slice(2).map(({ changes }) => this.#generalized(changes))];
+    const all = [
+      firstChanges,
+      secondChanges,
+      ...this.completeRepeats.slice(2).map(({ changes }) => this.#generalized(changes)),
+    ];
     // A number that differs in a later repeat is evidence against that repeat, and stays compared.
-    const later = all.slice(2).flatMap((changes) => differencesOf(one, changes).filter(isOtherText));
+    const later = all.slice(2).flatMap((changes) => differencesOf(firstChanges, changes).filter(isOtherText));
     this.#steady = steadyCellsOf(all);
     this.#varyingInExpiring = new Set(volatileColumns(this.completeRepeats.map(({ expiring = [] }) => expiring)));
     this.#volatile = new Set([
-      ...volatileColumns([one, two]),
+      ...volatileColumns([firstChanges, secondChanges]),
       ...later.map((cell) => columnOf(cell, cell.column ?? '')),
     ]);
-    this.#stamps = new Stamps(setting, [one, two], this.#volatile, this.calls);
+    this.#stamps = new Stamps(setting, [firstChanges, secondChanges], this.#volatile, this.calls);
     for (const column of this.#volatile) if (this.#stamps.has(column)) this.#volatile.delete(column);
     const isOwn = (row: Change): boolean => isOwnKey(row, this.calls.filter(isWrite));
-    this.#ownDeletions = new Set(two.filter((row) => row.op === 'delete' && isOwn(row)).map(placeOf));
+    this.#ownDeletions = new Set(secondChanges.filter((row) => row.op === 'delete' && isOwn(row)).map(placeOf));
     const classified = this.classify({ changes: second?.changes ?? [], varying: [], expiring: second?.expiring ?? [] });
     [this.effect, this.hasExpiring] = [
       classified.changes,
@@ -189,7 +195,7 @@ export class NormalOutcome {
     const places = new Set(this.effect.map(placeOf));
     const holdsOutcome = (change: Change): boolean =>
       places.has(placeOf(change)) || (replacesRows(this.calls, change) && !this.#isShortLived(change));
-    this.touched = new Set(two.flatMap((change) => (holdsOutcome(change) ? [] : change.table)));
+    this.touched = new Set(secondChanges.flatMap((change) => (holdsOutcome(change) ? [] : change.table)));
     this.lateMs = Math.max(first?.lateMs ?? 0, second?.lateMs ?? 0);
   }
 
@@ -215,7 +221,7 @@ export class NormalOutcome {
   }
 
   isInQueue(row: Pick<Change, 'store' | 'table'>): boolean {
-    return this.isQueue(row.store) && !this.#besideQueue.some((one) => placeOf(one) === placeOf(row));
+    return this.isQueue(row.store) && !this.#besideQueue.some((change) => placeOf(change) === placeOf(row));
   }
 
   /** Whether the request writes to a queue's store, in which it also keeps data of its own. */
@@ -328,8 +334,10 @@ export class NormalOutcome {
     if (this.#isLeftOut(row) || isTaken || (row.op !== 'update' && this.#background.has(backgroundKey(row))))
       return null;
     if (this.#background.size === 0) return row;
-    const own = mapCells(row, (name, cell) => (this.#background.has(backgroundKey(row, name)) ? null : cell));
-    return row.op === 'update' && Object.keys(own.cells).length === 0 ? null : own;
+    const withoutBackground = mapCells(row, (name, cell) =>
+      this.#background.has(backgroundKey(row, name)) ? null : cell,
+    );
+    return row.op === 'update' && Object.keys(withoutBackground.cells).length === 0 ? null : withoutBackground;
   }
 
   #comparedCellsOf(row: Change, volatile: ReadonlySet<string>): Change['cells'] {

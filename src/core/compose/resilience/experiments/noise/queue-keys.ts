@@ -11,14 +11,14 @@ const isScript = ({ command }: ExperimentCall): boolean => /^(?:EVAL|FCALL)/.tes
 
 /** Whether these calls may write the key, and its first word is none under which they move jobs. A request's script may do either. */
 export function isBesideQueue({ store, table }: Change, writes: readonly ExperimentCall[]): boolean {
-  const own = writes.filter(({ to }) => to === store);
+  const storeWrites = writes.filter(({ to }) => to === store);
   const hasWord = ({ keyword }: ExperimentCall): boolean =>
     keyword !== undefined &&
     table
       .toLowerCase()
       .split(/[^a-z_-]+/)
       .includes(keyword.toLowerCase());
-  const { moving = [], others = [] } = Object.groupBy(own, (call) =>
+  const { moving = [], others = [] } = Object.groupBy(storeWrites, (call) =>
     mayMoveJob(call) && (call.isJob || !isScript(call)) ? 'moving' : 'others',
   );
   return (
@@ -33,12 +33,12 @@ export function isBesideQueue({ store, table }: Change, writes: readonly Experim
  * a count, because the queue's numbers only rise, in its scripts or in its workers. `writes` are its usual write calls.
  */
 export function isOwnKey(row: Change, writes: readonly ExperimentCall[]): boolean {
-  const own = writes.filter(({ to }) => to === row.store);
+  const storeWrites = writes.filter(({ to }) => to === row.store);
   const moves = Object.values(row.cells).flatMap(({ by, isTime }) => (by && !isTime ? by : []));
   const isElement = 'member' in row.cells || 'index' in row.cells;
   if (!isElement && isBesideQueue(row, writes)) return true;
-  if (own.every(({ isJob }) => isJob)) return false;
-  if (writes.every(({ isJob }) => !isJob) && !own.some(mayMoveJob)) return true;
-  const isPlain = own.every(({ isJob, command }) => !isJob && !/^EVAL|PUSH$/.test(command ?? ''));
+  if (storeWrites.every(({ isJob }) => isJob)) return false;
+  if (writes.every(({ isJob }) => !isJob) && !storeWrites.some(mayMoveJob)) return true;
+  const isPlain = storeWrites.every(({ isJob, command }) => !isJob && !/^EVAL|PUSH$/.test(command ?? ''));
   return moves.some((by) => by < 0 || isPlain);
 }

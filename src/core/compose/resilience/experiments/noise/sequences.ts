@@ -45,7 +45,9 @@ export function sequenceOf(normal: NormalOutcome, probe: Experiment | undefined)
   if (differencesOf(normal.effect, left).some(({ type }) => type !== 'value')) return null;
   // Masks are ignored, because a small number often equals a new id.
   const valuesIn = (changes: readonly Change[], row: Change, name: string): string =>
-    String(changes.flatMap((one) => (placeOf(one) === placeOf(row) ? (one.cells[name]?.to ?? []) : [])).toSorted());
+    String(
+      changes.flatMap((change) => (placeOf(change) === placeOf(row) ? (change.cells[name]?.to ?? []) : [])).toSorted(),
+    );
   const movedIn = (row: Change): string[] =>
     Object.entries(row.cells).flatMap(([name, { isTime, isLabel, isNumbered }]) => {
       const usual = new Set(normal.repeats.map(({ changes }) => valuesIn(changes, row, name)));
@@ -53,7 +55,7 @@ export function sequenceOf(normal: NormalOutcome, probe: Experiment | undefined)
       return mayBeNumber && usual.size === 1 && !usual.has(valuesIn(probe.changes, row, name)) ? name : [];
     });
   const row = normal.effect.find(
-    (one) => one.op === 'insert' && placeOf(one) !== placeOf(counter) && movedIn(one).length > 0,
+    (change) => change.op === 'insert' && placeOf(change) !== placeOf(counter) && movedIn(change).length > 0,
   );
   // A row that the failed request has taken back differs too, but only in ids.
   if (!row || !movedIn(counter).some((name) => counter.cells[name]?.isNext)) return null;
@@ -67,10 +69,11 @@ export function sequenceOf(normal: NormalOutcome, probe: Experiment | undefined)
 export function gapsIn(normal: NormalOutcome, { calls, changes }: Pick<Experiment, 'calls' | 'changes'>): string[] {
   if (normal.sequence === null) return [];
   const { counter, numbered, columns } = normal.sequence;
-  const drawsIn = (some: readonly ExperimentCall[]): number => some.filter((one) => draws(normal, counter, one)).length;
-  const rowsIn = (some: readonly Change[]): number =>
-    some.filter((one) => one.op === 'insert' && placeOf(one) === numbered).length;
+  const drawsIn = (made: readonly ExperimentCall[]): number =>
+    made.filter((call) => draws(normal, counter, call)).length;
+  const rowsIn = (rowChanges: readonly Change[]): number =>
+    rowChanges.filter((change) => change.op === 'insert' && placeOf(change) === numbered).length;
   if (drawsIn(calls) / drawsIn(normal.calls) <= rowsIn(changes) / rowsIn(normal.effect)) return [];
-  const own = Object.keys(counter.cells).map((name) => columnOf(counter, name));
-  return [...(counter.op === 'insert' ? [placeOf(counter)] : own), ...columns];
+  const counterColumns = Object.keys(counter.cells).map((name) => columnOf(counter, name));
+  return [...(counter.op === 'insert' ? [placeOf(counter)] : counterColumns), ...columns];
 }

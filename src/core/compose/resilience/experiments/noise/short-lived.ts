@@ -41,13 +41,15 @@ export function shortLivedAmong(entries: readonly RowChange[], byReads: readonly
     Object.entries(before ?? {}).some(([name, from]) => {
       const to = after?.[name];
       if (typeof from !== 'number') return isSerialized(from) && isSerialized(to) && from !== to;
-      return !isTime(from) && Number(to) > from && Object.values(after ?? {}).some((one) => endsSoon(one, nowMs));
+      return !isTime(from) && Number(to) > from && Object.values(after ?? {}).some((cell) => endsSoon(cell, nowMs));
     });
   const rewritten = byReads.filter(isRewritten);
   // A column that only the write changes, such as a key's credits, is its business.
   const columns = new Set(byReads.flatMap(updatedIn));
-  return [...Map.groupBy(entries, placeOf)].flatMap(([place, own]) =>
-    rewritten.map(placeOf).includes(place) && own.flatMap(updatedIn).every((one) => columns.has(one)) ? place : [],
+  return [...Map.groupBy(entries, placeOf)].flatMap(([place, placeRows]) =>
+    rewritten.map(placeOf).includes(place) && placeRows.flatMap(updatedIn).every((column) => columns.has(column))
+      ? place
+      : [],
   );
 }
 

@@ -9,7 +9,7 @@ export const cellKey = (row: Change, name: string, cell: ChangedCell): string =>
 
 /** The `cellKey` of each cell that has one value in all repeats, as a setting does in a table in which another row holds a time. */
 export function steadyCellsOf(repeats: readonly (readonly Change[])[]): Set<string> {
-  const [first = new Map<string, number>(), ...others] = repeats.map(
+  const [first = new Map<string, number>(), ...laterRepeats] = repeats.map(
     (changes) =>
       new Map(
         changes.flatMap((row) =>
@@ -20,7 +20,9 @@ export function steadyCellsOf(repeats: readonly (readonly Change[])[]): Set<stri
         ),
       ),
   );
-  return new Set([...first].flatMap(([key, value]) => (others.every((cells) => cells.get(key) === value) ? key : [])));
+  return new Set(
+    [...first].flatMap(([key, value]) => (laterRepeats.every((cells) => cells.get(key) === value) ? key : [])),
+  );
 }
 
 /** Leaves only the fact that the cell was written, and whether it is empty. */

@@ -19,13 +19,13 @@ export function at(normal: NormalOutcome, type: Action['type'], call: UsualCall)
   const earlier = normal.calls
     .slice(0, normal.calls.indexOf(call))
     .filter(
-      (one) =>
-        one.from === from &&
-        one.to !== FILES &&
-        (isJob || !one.isJob) &&
-        one.role === (type === 'hold' ? 'read' : 'write'),
+      (usual) =>
+        usual.from === from &&
+        usual.to !== FILES &&
+        (isJob || !usual.isJob) &&
+        usual.role === (type === 'hold' ? 'read' : 'write'),
     );
-  const previous = (type === 'hold' && earlier.findLast((one) => tableOf(one) === tableOf(call))) || earlier.at(-1);
+  const previous = (type === 'hold' && earlier.findLast((usual) => tableOf(usual) === tableOf(call))) || earlier.at(-1);
   const point: Point = { from, to, port, name, nth, command, previous: previous?.command ?? null };
   return { type, point };
 }
@@ -61,9 +61,9 @@ export function unitsOf({ calls }: NormalOutcome): Unit[] {
  */
 export function isAwaited({ calls, repeats }: NormalOutcome, call: UsualCall): boolean {
   const isJobIn = (usual: UsualCall, repeat: Experiment): boolean =>
-    repeat.calls.some((one) => one.isJob && callKey(one) === callKey(usual));
-  const callbacks = calls.slice(0, calls.indexOf(call)).filter((one) => isWrite(one) && one.to === call.from);
-  return !call.isJob && !callbacks.some((one) => repeats.slice(0, 2).some((repeat) => isJobIn(one, repeat)));
+    repeat.calls.some((made) => made.isJob && callKey(made) === callKey(usual));
+  const callbacks = calls.slice(0, calls.indexOf(call)).filter((usual) => isWrite(usual) && usual.to === call.from);
+  return !call.isJob && !callbacks.some((usual) => repeats.slice(0, 2).some((repeat) => isJobIn(usual, repeat)));
 }
 
 /**

@@ -35,10 +35,14 @@ export function sharedTimersAmong(
   timers: readonly ExperimentCall[],
 ): ExperimentCall[] {
   const byService = Map.groupBy(timers, ({ from }) => from);
-  const statements = new Map([...byService].map(([service, own]) => [service, own.map(statementKey)]));
+  const statements = new Map(
+    [...byService].map(([service, serviceCalls]) => [service, serviceCalls.map(statementKey)]),
+  );
   return jobs.filter((call) =>
     [...statements.values()].some(
-      (others) => others.includes(statementKey(call)) && statements.get(call.from)?.some((key) => others.includes(key)),
+      (serviceStatements) =>
+        serviceStatements.includes(statementKey(call)) &&
+        statements.get(call.from)?.some((key) => serviceStatements.includes(key)),
     ),
   );
 }
@@ -46,7 +50,7 @@ export function sharedTimersAmong(
 /** The writes of two idle experiments in a row. A backlog of jobs changes other rows each time, and a timer none or the same. */
 export function timersIn(early: Experiment, late: Experiment, usual: readonly ExperimentCall[]): ExperimentCall[] {
   const [before = [], after = []] = [early, late].map(({ changes }) =>
-    changes.map((one) => `${placeOf(one)} ${one.key}`),
+    changes.map((change) => `${placeOf(change)} ${change.key}`),
   );
   return String(before) === String(after) ? recurringCalls(early.calls, late.calls, usual).filter(isWrite) : [];
 }
@@ -55,14 +59,14 @@ export function timersIn(early: Experiment, late: Experiment, usual: readonly Ex
 export function hasStrayCalls({ setting, effect, calls }: NormalOutcome, plain: readonly Experiment[]): boolean {
   const { stores, keyStores, background } = setting;
   const polls = new Set(background.map(callKey));
-  const own = new Set([
+  const usualKeys = new Set([
     ...effect.map(({ table }) => table),
-    ...calls.flatMap((one) => (one.isJob ? [] : tableOf(one))),
+    ...calls.flatMap((call) => (call.isJob ? [] : tableOf(call))),
   ]);
   return plain
     .flatMap((experiment) => experiment.calls)
     .filter((call) => call.isJob && isWrite(call) && !endsTransaction(call) && !polls.has(callKey(call)))
-    .some((call) => stores.includes(call.to) && !keyStores.includes(call.to) && !own.has(tableOf(call)));
+    .some((call) => stores.includes(call.to) && !keyStores.includes(call.to) && !usualKeys.has(tableOf(call)));
 }
 
 /** Whether no job takes its work from a store. It may then be a timer, which has fallen into both repeats by chance. */
@@ -90,7 +94,7 @@ export function hasShorterJob(
 ): boolean {
   const [made = [], all = []] = [poorer, fuller].map(({ calls }) => calls.filter((call) => call.isJob && isOwn(call)));
   const keys = new Set(poorer.calls.map(callKey));
-  const hasRun = made.some((call) => !endsTransaction(call) && all.some((one) => callKey(one) === callKey(call)));
+  const hasRun = made.some((call) => !endsTransaction(call) && all.some((usual) => callKey(usual) === callKey(call)));
   return hasRun && all.some((call) => isWrite(call) && !keys.has(callKey(call)));
 }
 
@@ -103,9 +107,9 @@ export function hasRespelledCall(
   second: Experiment,
   isOwn: (call: ExperimentCall) => boolean,
 ): boolean {
-  const edgesOnlyIn = (one: Experiment, other: Experiment): string[] => {
-    const keys = new Set(other.calls.map(callKey));
-    return one.calls.filter((call) => isWrite(call) && isOwn(call) && !keys.has(callKey(call))).map(edgeText);
+  const edgesOnlyIn = (experiment: Experiment, counterpart: Experiment): string[] => {
+    const keys = new Set(counterpart.calls.map(callKey));
+    return experiment.calls.filter((call) => isWrite(call) && isOwn(call) && !keys.has(callKey(call))).map(edgeText);
   };
   const dropped = edgesOnlyIn(first, second);
   return edgesOnlyIn(second, first).some((edge) => dropped.includes(edge));
@@ -116,7 +120,7 @@ export function resultlessCallsAfter(early: Experiment, normal: NormalOutcome): 
   const late = unservedIn(normal, early).filter(({ isJob }) => isJob);
   const hasResult =
     normal.counted.some((call) => late.includes(call)) ||
-    differencesOf(normal.effect, normal.compared(early.changes)).some((one) => !normal.isInQueue(one));
+    differencesOf(normal.effect, normal.compared(early.changes)).some((difference) => !normal.isInQueue(difference));
   return hasResult ? [] : late;
 }
 
@@ -126,8 +130,8 @@ export const ownTablesOf = ({ calls }: Experiment): Set<string> =>
 
 /** What a long `idle` experiment has changed in the other tables, as an idle experiment of the repeat's write. */
 export function timersBeside(repeat: Experiment, idle: Experiment, keyStores: readonly string[]): Experiment {
-  const own = ownTablesOf(repeat);
-  const changes = idle.changes.filter(({ store, table }) => !own.has(table) && !keyStores.includes(store));
+  const writeTables = ownTablesOf(repeat);
+  const changes = idle.changes.filter(({ store, table }) => !writeTables.has(table) && !keyStores.includes(store));
   const calls = idle.calls.filter((call) => isWrite(call) && changes.some(({ table }) => table === tableOf(call)));
   return { ...idle, write: repeat.write, changes, calls };
 }

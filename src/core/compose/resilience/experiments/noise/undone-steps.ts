@@ -18,8 +18,8 @@ export const replacesRows = (calls: readonly ExperimentCall[], place: Place): bo
   /delete.*insert(?!.*delete)/.test(verbsOn(calls, place));
 
 function updatesTwice(calls: readonly ExperimentCall[], place: Place): boolean {
-  const own = calls.filter(({ isJob }) => !isJob);
-  return /update.*update/.test(verbsOn(own, place));
+  const requestCalls = calls.filter(({ isJob }) => !isJob);
+  return /update.*update/.test(verbsOn(requestCalls, place));
 }
 
 /** The tables in which these calls may take a step back. */

@@ -9,9 +9,9 @@ const commandKey = (call: ExperimentCall): string => `${edgeText(call)} ${call.c
 
 /** The statements that change a compared table with another text in each of the first two repeats. */
 export function varyingCallsOf({ repeats: [first, second], effect }: NormalOutcome): ExperimentCall[] {
-  const onlyIn = (one?: Experiment, other?: Experiment): ExperimentCall[] => {
-    const keys = new Set(other?.calls.map(callKey));
-    return one?.calls.filter((call) => call.write && !keys.has(callKey(call))) ?? [];
+  const onlyIn = (experiment?: Experiment, counterpart?: Experiment): ExperimentCall[] => {
+    const keys = new Set(counterpart?.calls.map(callKey));
+    return experiment?.calls.filter((call) => call.write && !keys.has(callKey(call))) ?? [];
   };
   const earlier = new Set(onlyIn(first, second).map(commandKey));
   return onlyIn(second, first).filter(

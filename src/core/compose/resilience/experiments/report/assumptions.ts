@@ -19,7 +19,7 @@ export function gapsOf(experiments: Experiments, write: number): ResilienceMessa
     encrypted: written.filter(({ to, command }) => setting.stores.includes(to) && command === null).map(edgeText),
   };
   const gaps = Object.entries(names).map(
-    ([gap, some]) => some.length > 0 && message(`resilience.write.${gap}`, { names: listOf(some) }),
+    ([gap, gapNames]) => gapNames.length > 0 && message(`resilience.write.${gap}`, { names: listOf(gapNames) }),
   );
   return [experiments.blindSpots.get(write), ...gaps].flatMap((gap) => gap || []);
 }
@@ -29,7 +29,9 @@ const requestOf = ({ setting }: Experiments, write: number): string => setting.w
 /** Only its owner knows whether a service ever sends an error status. */
 function ignoredStatusOf(experiments: Experiments, write: number): ResilienceMessage[] {
   const { action } =
-    experiments.from(write).find((one) => one.action?.isUnavailable && isConfirmed(experiments, one)) ?? {};
+    experiments
+      .from(write)
+      .find((experiment) => experiment.action?.isUnavailable && isConfirmed(experiments, experiment)) ?? {};
   const values = action && { service: action.point.to, command: action.point.command ?? '' };
   return values ? [message('resilience.write.status', { request: requestOf(experiments, write), ...values })] : [];
 }
@@ -47,11 +49,12 @@ function unguardedTransitionOf(experiments: Experiments, write: number): Resilie
 function orderedDeliveryOf(experiments: Experiments, write: number): ResilienceMessage[] {
   const isUndoing = experiments.all.some(({ action, sent, responses, changes }) => {
     const [later = 0, earlier] = sent;
-    const areDeliveries = earlier === write && write < later && sent.every((one) => experiments.hasIdentity(one));
+    const areDeliveries =
+      earlier === write && write < later && sent.every((sentWrite) => experiments.hasIdentity(sentWrite));
     if (action || !areDeliveries || !responses.every(({ isAcknowledged }) => isAcknowledged)) return false;
     const normal = experiments.normalOf(later);
     return differencesOf(normal.effect, normal.compared(changes)).some(
-      (one) => one.op === 'update' && isOtherState(one),
+      (difference) => difference.op === 'update' && isOtherState(difference),
     );
   });
   return isUndoing ? [message('resilience.write.ordered', { request: requestOf(experiments, write) })] : [];

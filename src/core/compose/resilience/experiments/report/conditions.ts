@@ -28,16 +28,26 @@ export function conditionsOf(experiments: Experiments, experiment: Experiment): 
   };
 }
 
-/** `own` are the experiments of one check. A race counts even if its hold was unmet, because a correct service may make the second request wait. */
-export function coverageOf(experiments: Experiments, write: number, own: readonly Experiment[]): Coverage {
-  const raced = own.filter(isRace).map((one) => conditionsOf(experiments, one));
-  const races = [...new Map(raced.map((one) => [String([one.requests.toSorted(), one.setup]), one])).values()];
-  const cut = own.flatMap((one) => (one.isInForce && conditionsOf(experiments, one).read) || []);
+/** `checkRuns` are the experiments of one check. A race counts even if its hold was unmet, because a correct service may make the second request wait. */
+export function coverageOf(experiments: Experiments, write: number, checkRuns: readonly Experiment[]): Coverage {
+  const raced = checkRuns.filter(isRace).map((experiment) => conditionsOf(experiments, experiment));
+  const races = [
+    ...new Map(
+      raced.map((conditions) => [String([conditions.requests.toSorted(), conditions.setup]), conditions]),
+    ).values(),
+  ];
+  const cut = checkRuns.flatMap(
+    (experiment) => (experiment.isInForce && conditionsOf(experiments, experiment).read) || [],
+  );
   const reads = cut.length > 0 ? decisiveReadsOf(experiments.normalOf(write)) : [];
   const uncut = [...new Set(reads.flatMap(({ command }) => command ?? []))].filter((read) => !cut.includes(read));
   const statementsWhere = (isInForce: boolean): string[] =>
-    own.flatMap((one) => (one.isInForce === isInForce && conditionsOf(experiments, one).statement) || []);
-  const unfailed = [...new Set(statementsWhere(false))].filter((one) => !statementsWhere(true).includes(one));
+    checkRuns.flatMap(
+      (experiment) => (experiment.isInForce === isInForce && conditionsOf(experiments, experiment).statement) || [],
+    );
+  const unfailed = [...new Set(statementsWhere(false))].filter(
+    (statement) => !statementsWhere(true).includes(statement),
+  );
   return {
     ...(races.length > 0 && { races }),
     ...(uncut.length > 0 && { uncut }),

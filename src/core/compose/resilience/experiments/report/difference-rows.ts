@@ -17,20 +17,20 @@ const counted = ({ op, store }: Difference, count: number): ResilienceMessage =>
 
 /** The keys under which the texts of these differences' values are kept. */
 export const valueIdsIn = (differences: readonly Difference[]): number[] =>
-  differences.flatMap((one) =>
-    one.column === undefined
+  differences.flatMap((difference) =>
+    difference.column === undefined
       ? []
-      : [one.expected, one.seen].flatMap((cell) => (cell ? [cell.from ?? cell.to, cell.to] : [])),
+      : [difference.expected, difference.seen].flatMap((cell) => (cell ? [cell.from ?? cell.to, cell.to] : [])),
   );
 
 /** The texts of these differences' values, each by its key. */
 export const valueTextsOf = (differences: readonly Difference[], runMs: number, values: Values): [string, string][] =>
-  differences.flatMap((one) => {
-    if (one.column === undefined) return [];
+  differences.flatMap((difference) => {
+    if (difference.column === undefined) return [];
     // The two results are compared with each other, and only a single one with its earlier value.
-    const counterparts = [one.expected?.to, one.seen?.to, (one.expected ?? one.seen)?.from];
-    return valueIdsIn([one]).map((id): [string, string] => {
-      const beside = counterparts.find((other) => other !== undefined && other !== id);
+    const counterparts = [difference.expected?.to, difference.seen?.to, (difference.expected ?? difference.seen)?.from];
+    return valueIdsIn([difference]).map((id): [string, string] => {
+      const beside = counterparts.find((counterpartId) => counterpartId !== undefined && counterpartId !== id);
       return [valueKey(runMs, id), values.textOf(id, beside)];
     });
   });
@@ -43,28 +43,29 @@ export function differenceRows(
 ): DifferenceRow[] {
   const describe = (
     cell: ChangedCell | null,
-    other: ChangedCell | null,
+    counterpart: ChangedCell | null,
     fallback: 'value' | 'other',
   ): ResilienceMessage => {
     if (cell === null) return message('resilience.write.rows.unchanged');
-    const [from, to, otherTo] = [cell.from, cell.to, other?.to].map((id) =>
+    const [from, to, otherTo] = [cell.from, cell.to, counterpart?.to].map((id) =>
       id === undefined ? undefined : texts[valueKey(runMs, id)],
     );
     // Long values may differ only in the part that is not shown.
     if (to !== undefined && to !== otherTo) return quote(from === undefined ? to : `${from} → ${to}`);
     return cell.by ? quote(cell.by > 0 ? `+${cell.by}` : `−${-cell.by}`) : message(`resilience.write.rows.${fallback}`);
   };
-  return differences.map((one) =>
-    one.column === undefined
+  return differences.map((difference) =>
+    difference.column === undefined
       ? {
-          subject: placeOf(one),
-          expected: counted(one, one.expected),
-          seen: one.type === 'value' ? message('resilience.write.rows.body') : counted(one, one.seen),
+          subject: placeOf(difference),
+          expected: counted(difference, difference.expected),
+          seen:
+            difference.type === 'value' ? message('resilience.write.rows.body') : counted(difference, difference.seen),
         }
       : {
-          subject: columnOf(one, one.column),
-          expected: describe(one.expected, one.seen, 'value'),
-          seen: describe(one.seen, one.expected, one.expected ? 'other' : 'value'),
+          subject: columnOf(difference, difference.column),
+          expected: describe(difference.expected, difference.seen, 'value'),
+          seen: describe(difference.seen, difference.expected, difference.expected ? 'other' : 'value'),
         },
   );
 }

@@ -5,23 +5,29 @@ import { placeOf } from '../model/places.ts';
 import type { WriteWeakness } from '../model/write-row.ts';
 
 /** By how much a number has moved further than it should. 0 for any other difference. */
-function excessOf(one: Difference): number {
-  const cells = one.op === 'update' ? [one.expected, one.seen] : [];
+function excessOf(difference: Difference): number {
+  const cells = difference.op === 'update' ? [difference.expected, difference.seen] : [];
   const isAmount = cells.length > 0 && cells.every((cell) => cell === null || (cell.by !== undefined && !cell.isTime));
   // The precision drops the error of a binary fraction.
   return isAmount ? Number(((cells[1]?.by ?? 0) - (cells[0]?.by ?? 0)).toPrecision(12)) : 0;
 }
 
 /** The worst is 0: a wrong amount or a repeated call, such as a charge. Wrong rows follow, and then other values. */
-const rankOf = (one: Difference): number =>
-  excessOf(one) !== 0 || (one.op === 'call' && one.type !== 'missing') ? 0 : one.column === undefined ? 1 : 2;
+const rankOf = (difference: Difference): number =>
+  excessOf(difference) !== 0 || (difference.op === 'call' && difference.type !== 'missing')
+    ? 0
+    : difference.column === undefined
+      ? 1
+      : 2;
 
 export const harmRankOf = (differences: readonly Difference[]): number => Math.min(3, ...differences.map(rankOf));
 
 /** Undefined if only the responses were wrong. */
 export function harmOf({ kind, places, differences, lost }: WriteWeakness): ResilienceMessage | undefined {
   if (lost !== undefined && harmRankOf(differences) > 0) return message('resilience.write.harm.lost', { name: lost });
-  const [worst] = differences.filter((one) => places.includes(placeOf(one))).toSorted((a, b) => rankOf(a) - rankOf(b));
+  const [worst] = differences
+    .filter((difference) => places.includes(placeOf(difference)))
+    .toSorted((a, b) => rankOf(a) - rankOf(b));
   if (worst === undefined) return undefined;
   const told =
     kind === 'partial-write' ? 'error' : kind === 'lost-work' || kind === 'false-success' ? 'success' : 'other';

@@ -37,10 +37,10 @@ function secondSuccessIn(experiments: Experiments, race: Experiment): Resilience
 /** For each reason, the first of a check's races with it. */
 export function raceReviewsOf(
   experiments: Experiments,
-  own: readonly Experiment[],
+  checkRuns: readonly Experiment[],
   runMs: number,
 ): { said: ResilienceMessage[]; log: LogLine[] } {
-  const races = own.filter((race) => isRace(race) && race.isInForce && experiments.judge(race).kind === null);
+  const races = checkRuns.filter((race) => isRace(race) && race.isInForce && experiments.judge(race).kind === null);
   const reviews = [serverErrorIn, secondSuccessIn].flatMap((reasonIn) =>
     races.flatMap((race) => [reasonIn(experiments, race) ?? []].flat().map((reason) => ({ race, reason }))).slice(0, 1),
   );

@@ -16,8 +16,10 @@ type Sighting = Pick<WriteWeakness, keyof Cause | 'requests' | 'differences'>;
 
 /** Whether two simultaneous writes change one existing row, whose lock could make them take turns. */
 function canTakeTurns(experiments: Experiments, { write, sent }: Experiment): boolean {
-  const [first = [], second = []] = sent.map((one) =>
-    experiments.normalOf(one).compared(experiments.like({ write, sent: [one] }).flatMap(({ changes }) => changes)),
+  const [first = [], second = []] = sent.map((sentWrite) =>
+    experiments
+      .normalOf(sentWrite)
+      .compared(experiments.like({ write, sent: [sentWrite] }).flatMap(({ changes }) => changes)),
   );
   return sent[0] === sent[1] || sharedRowsOf(first, second) > 0;
 }
@@ -25,7 +27,7 @@ function canTakeTurns(experiments: Experiments, { write, sent }: Experiment): bo
 /** Whether the request writes to a table that the service polls. Its job is then stored, and not only in memory. */
 function storesJob(experiments: Experiments, write: number, service?: string): boolean {
   const calls = experiments.normalOf(write).repeats.flatMap((repeat) => repeat.calls);
-  const idle = experiments.all.flatMap((one) => (one.sent.length === 0 ? one.calls : []));
+  const idle = experiments.all.flatMap((experiment) => (experiment.sent.length === 0 ? experiment.calls : []));
   const polls = new Set(
     [...experiments.setting.background, ...idle].filter(({ from }) => from === service).map(callKey),
   );
@@ -45,7 +47,7 @@ function missesOnlyDoubt(experiments: Experiments, { write, action }: Experiment
   return (
     action?.type === 'cut-after' &&
     hasUndone &&
-    unserved.every((one) => experiments.judge(one).kind !== 'partial-write')
+    unserved.every((experiment) => experiments.judge(experiment).kind !== 'partial-write')
   );
 }
 
@@ -58,7 +60,7 @@ function leavesOrphan(experiments: Experiments, { sent }: Experiment, difference
     effect.every(({ op, table }) => op !== 'insert' || !tables.has(table));
   return (
     differences.every(({ op, type }) => op === 'insert' && type === 'extra') &&
-    sent.some((one) => cascades(experiments.normalOf(one)))
+    sent.some((sentWrite) => cascades(experiments.normalOf(sentWrite)))
   );
 }
 
@@ -73,7 +75,9 @@ function leavesClaim(normal: NormalOutcome, experiment: Experiment, differences:
 }
 
 const repeatsOnlyKeyedCalls = (normal: NormalOutcome, cut: Experiment, differences: Sighting['differences']): boolean =>
-  differences.every((one) => keyedCallsIn(normal, cut).some(({ to, command }) => placeOf(one) === `${to}: ${command}`));
+  differences.every((difference) =>
+    keyedCallsIn(normal, cut).some(({ to, command }) => placeOf(difference) === `${to}: ${command}`),
+  );
 
 /** The keys that expire, and that a failed request has deleted. A retry that fails too has shown that they were no cache. */
 export const takenKeysIn = (normal: NormalOutcome, { action, responses, expiring = [] }: Experiment): string[] =>
@@ -102,9 +106,11 @@ function raceRemedyOf(experiments: Experiments, experiment: Experiment, { reques
   );
   // A counter that has risen with the duplicate is right in itself.
   const isDuplicate =
-    sent.every((one) => one === experiments.parentOf(write)) &&
+    sent.every((sentWrite) => sentWrite === experiments.parentOf(write)) &&
     differences.some(({ op, type }) => op === 'insert' && type === 'extra') &&
-    differences.every((one) => one.op !== 'update' || (isSurplus(one) && (one.seen?.by ?? 0) > 0));
+    differences.every(
+      (difference) => difference.op !== 'update' || (isSurplus(difference) && (difference.seen?.by ?? 0) > 0),
+    );
   if (
     deletes ||
     setsState ||
@@ -120,18 +126,20 @@ function raceRemedyOf(experiments: Experiments, experiment: Experiment, { reques
 /** Whether what was kept and what is missing lie in one store, and no other service is called between its statements. */
 function fitsOneTransaction(normal: NormalOutcome, experiment: Experiment, { differences }: Sighting): boolean {
   const kept = normal.compared(experiment.changes).filter((row) => !normal.isInQueue(row));
-  const own = normal.calls.filter((call) => isWrite(call) && !call.isJob);
+  const requestWrites = normal.calls.filter((call) => isWrite(call) && !call.isJob);
   // What only its job changes follows from the request's rows.
-  const [store, ...others] = new Set(
-    differences.flatMap((one) => (own.some(({ to }) => to === one.store) ? one.store : [])),
+  const [store, ...furtherStores] = new Set(
+    differences.flatMap((difference) =>
+      requestWrites.some(({ to }) => to === difference.store) ? difference.store : [],
+    ),
   );
   if (store === undefined) return true;
-  const during = own.slice(
-    own.findIndex(({ to }) => to === store),
-    own.findLastIndex(({ to }) => to === store),
+  const during = requestWrites.slice(
+    requestWrites.findIndex(({ to }) => to === store),
+    requestWrites.findLastIndex(({ to }) => to === store),
   );
   const keepsOnlyOthers = kept.length > 0 && kept.every((row) => row.store !== store);
-  return others.length === 0 && !keepsOnlyOthers && !during.some((call) => normal.counted.includes(call));
+  return furtherStores.length === 0 && !keepsOnlyOthers && !during.some((call) => normal.counted.includes(call));
 }
 
 export function remedyOf(

@@ -11,9 +11,14 @@ import { message, timed, type ResilienceMessage } from '../../message.ts';
 export const strandedByCuts = (experiments: Experiments): string[] =>
   distinct(
     experiments.all
-      .filter((one) => experiments.faultOf(one) === 'cut' && !one.hasCrashed && one.responses[0]?.status === null)
+      .filter(
+        (experiment) =>
+          experiments.faultOf(experiment) === 'cut' &&
+          !experiment.hasCrashed &&
+          experiment.responses[0]?.status === null,
+      )
       .filter(({ startMs, endMs, waitedMs }) => endMs - waitedMs - startMs >= RESPONSE_TIMEOUT_MS)
-      .flatMap((one) => requestsOf(experiments, one)),
+      .flatMap((experiment) => requestsOf(experiments, experiment)),
   );
 
 /** The edits that only add a row to a shared log, as one does whose record already has its values. */
@@ -28,7 +33,7 @@ export const idleEditsOf = (experiments: Experiments): string[] =>
 export function infallibleStoresOf(experiments: Experiments): string[] {
   const errors = experiments.all.filter(({ action }) => action?.type === 'error');
   const byStore = Map.groupBy(errors, ({ action }) => action?.point.to ?? '');
-  return [...byStore].flatMap(([store, own]) => (own.some(({ isInForce }) => isInForce) ? [] : store));
+  return [...byStore].flatMap(([store, storeRuns]) => (storeRuns.some(({ isInForce }) => isInForce) ? [] : store));
 }
 
 export function runNotesOf(experiments: Experiments): ResilienceMessage[] {

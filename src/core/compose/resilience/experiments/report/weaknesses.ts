@@ -19,8 +19,8 @@ import { statementOrderOf } from './statement-order.ts';
 
 const DIFFERENCES_MAX = 12;
 
-export const nameOf = (one: Difference): string =>
-  one.column === undefined ? placeOf(one) : columnOf(one, one.column);
+export const nameOf = (difference: Difference): string =>
+  difference.column === undefined ? placeOf(difference) : columnOf(difference, difference.column);
 
 export const commandOf = ({ command, to }: Point): string => command ?? `a call to ${to}`;
 
@@ -54,7 +54,8 @@ function keptIn(normal: NormalOutcome, { changes }: Experiment, differences: rea
   const [wrong, wrongColumns] = [differences.map(placeOf), differences.map(nameOf)];
   const left = normal.compared(changes).filter((row) => !normal.isInQueue(row));
   // A queue is listed by its store alone.
-  const isIntact = (place: string): boolean => !wrong.some((one) => one === place || one.startsWith(`${place}: `));
+  const isIntact = (place: string): boolean =>
+    !wrong.some((wrongPlace) => wrongPlace === place || wrongPlace.startsWith(`${place}: `));
   const [intact, usual] = [changesOf(normal).filter(isIntact), scopeOf(normal.effect)];
   if (left.some(({ op }) => op !== 'update')) return intact;
   const columns = [...scopeOf(left)];
@@ -84,9 +85,11 @@ const longestWaitMs = (experiments: Experiments, { write, waitedMs }: Experiment
     waitedMs,
     ...experiments
       .from(write)
-      .filter((one) => one.action && one.waitedMs > waitedMs)
-      .filter((one) => experiments.causesOf(one).some((other) => isSameCause(cause, other, false)))
-      .map((one) => one.waitedMs),
+      .filter((experiment) => experiment.action && experiment.waitedMs > waitedMs)
+      .filter((experiment) =>
+        experiments.causesOf(experiment).some((candidate) => isSameCause(cause, candidate, false)),
+      )
+      .map((experiment) => experiment.waitedMs),
   );
 
 /** The warnings and errors that only this outcome has. */
@@ -128,13 +131,13 @@ export function weaknessOf(
   const { differences: all, damage, shown } = experiments.judge(experiment);
   const logs = damage?.logs;
   // Two random ids prove nothing; the missing row to which one refers does.
-  const isReference = (one: Difference): number =>
-    Number(one.column !== undefined && one.expected?.masked !== undefined);
+  const isReference = (difference: Difference): number =>
+    Number(difference.column !== undefined && difference.expected?.masked !== undefined);
   // A queue's own keys say nothing that the results of its job do not.
-  const data = all.filter((one) => !normal.isInQueue(one));
+  const data = all.filter((difference) => !normal.isInQueue(difference));
   const ordered = (data.length > 0 ? data : all).toSorted((a, b) => isReference(a) - isReference(b));
-  const { own = [], other = [] } = Object.groupBy(ordered, (one) =>
-    cause.places.includes(placeOf(one)) ? 'own' : 'other',
+  const { own = [], other = [] } = Object.groupBy(ordered, (difference) =>
+    cause.places.includes(placeOf(difference)) ? 'own' : 'other',
   );
   const differences = cause.isShared && !logs ? own : [...own, ...other];
   const requests = requestsOf(experiments, experiment);
@@ -144,16 +147,17 @@ export function weaknessOf(
   const variant = cause.trigger === 'delay' ? 'lost-work' : (cause.trigger ?? (kind === 'race' ? race : kind));
   const kept = logs ?? [...keptIn(normal, experiment, differences), ...takenKeysIn(normal, experiment)];
   // A table of which one column is kept and another is missing must not be named as a whole.
-  const isSplit = (one: Difference): boolean =>
-    variant === 'partial-write' && kept.some((name) => name.startsWith(`${placeOf(one)}.`));
+  const isSplit = (difference: Difference): boolean =>
+    variant === 'partial-write' && kept.some((name) => name.startsWith(`${placeOf(difference)}.`));
   // A log in which it has left one of two rows must not be named as both kept and missing.
-  const unlogged = differences.filter((one) => !logs?.includes(placeOf(one)));
+  const unlogged = differences.filter((difference) => !logs?.includes(placeOf(difference)));
   const named = unlogged.length > 0 ? unlogged : differences;
   const said = message(`resilience.write.seen.${variant}`, {
     request: requests[0] ?? '',
     other: requests.at(-1) ?? '',
     status: responses.map(({ status }) => status ?? '–').join(', '),
-    places: listOf(named.map((one) => (isSplit(one) ? nameOf(one) : placeOf(one)))) || 'none',
+    places:
+      listOf(named.map((difference) => (isSplit(difference) ? nameOf(difference) : placeOf(difference)))) || 'none',
     ...(shown && { reads: listOf(shown.map(placeOf)) }),
     kept: listOf(kept) || 'none',
     time: formatRoundedMs(longestWaitMs(experiments, experiment, cause)),

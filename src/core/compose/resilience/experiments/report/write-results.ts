@@ -34,16 +34,16 @@ import { commandOf, nameOf, weaknessOf, whenOf } from './weaknesses.ts';
 export function writeRowsOf(experiments: Experiments, runMs: number): WriteRow[] {
   const { writes, faults } = experiments.setting;
   const checks = Map.groupBy(
-    experiments.all.flatMap((one) => experiments.writesIn(one).map((write) => ({ one, write }))),
-    ({ one, write }) => `${write} ${experiments.faultOf(one)}`,
+    experiments.all.flatMap((experiment) => experiments.writesIn(experiment).map((write) => ({ experiment, write }))),
+    ({ experiment, write }) => `${write} ${experiments.faultOf(experiment)}`,
   );
   return writes.map(({ request, appended, reads }, write): WriteRow => {
     const foreign = whyNotOwn(request, experiments.setting);
     const reason = experiments.untested.get(write);
     const cells = faults.flatMap((fault): WriteCell | [] => {
       if (!isOwnCheck(request, fault, experiments.setting)) return [];
-      const own = (checks.get(`${write} ${fault}`) ?? []).map(({ one }) => one);
-      const cell = cellOf(experiments, { write, fault, own, runMs });
+      const checkRuns = (checks.get(`${write} ${fault}`) ?? []).map(({ experiment }) => experiment);
+      const cell = cellOf(experiments, { write, fault, own: checkRuns, runMs });
       // The row of the write's own copy replaces this one, so only a cell can keep the reason.
       return cell ?? (foreign && reason ? { fault, state: 'unclear', said: [reason], weaknesses: [] } : []);
     });
@@ -51,7 +51,10 @@ export function writeRowsOf(experiments: Experiments, runMs: number): WriteRow[]
     const normal = experiments.normalOf(write);
     const changes = normal.repeats.length > 1 ? changesOf(normal) : appended;
     const raced = (checks.get(`${write} null`) ?? [])
-      .flatMap(({ one }) => [...readsShowing(one), ...(one.sent.length > 1 ? one.changes.map(placeOf) : [])])
+      .flatMap(({ experiment }) => [
+        ...readsShowing(experiment),
+        ...(experiment.sent.length > 1 ? experiment.changes.map(placeOf) : []),
+      ])
       .filter((place) => !changes.includes(place));
     const transient = normal.transient.filter((place) => !changes.includes(place));
     return {
@@ -66,39 +69,53 @@ export function writeRowsOf(experiments: Experiments, runMs: number): WriteRow[]
   });
 }
 
-type Sighting = { one: Recorded; cause: Cause };
+type Sighting = { experiment: Recorded; cause: Cause };
 type Check = { write: number; fault: WriteFault; own: Recorded[]; runMs: number };
 
 function weaknessesIn(experiments: Experiments, { own, runMs }: Check): WriteWeakness[] {
-  const all = own.flatMap((one) => experiments.causesOf(one).map((cause) => ({ one, cause })));
-  const sightings = all.filter(({ one }) => isConfirmed(experiments, one));
+  const all = own.flatMap((experiment) => experiments.causesOf(experiment).map((cause) => ({ experiment, cause })));
+  const sightings = all.filter(({ experiment }) => isConfirmed(experiments, experiment));
   const isAlike = (a: Sighting, b: Sighting): boolean =>
-    isSameSighting(a.cause, b.cause) && checkOf(experiments, a.one) === checkOf(experiments, b.one);
-  const rankOf = ({ one, cause }: Sighting): number =>
-    harmRankOf(experiments.judge(one).differences.filter((difference) => cause.places.includes(placeOf(difference))));
+    isSameSighting(a.cause, b.cause) && checkOf(experiments, a.experiment) === checkOf(experiments, b.experiment);
+  const rankOf = ({ experiment, cause }: Sighting): number =>
+    harmRankOf(
+      experiments.judge(experiment).differences.filter((difference) => cause.places.includes(placeOf(difference))),
+    );
   return sightings
-    .filter((sighting) => sightings.find((other) => isAlike(sighting, other)) === sighting)
+    .filter((sighting) => sightings.find((candidate) => isAlike(sighting, candidate)) === sighting)
     .map((first) =>
-      sightings.reduce((worst, one) => (isAlike(first, one) && rankOf(one) < rankOf(worst) ? one : worst), first),
+      sightings.reduce(
+        (worst, candidate) => (isAlike(first, candidate) && rankOf(candidate) < rankOf(worst) ? candidate : worst),
+        first,
+      ),
     )
     .map((sighting) => {
-      const whens = all.flatMap((other) => (isAlike(sighting, other) ? whenOf(experiments, other.one) : []));
+      const whens = all.flatMap((candidate) =>
+        isAlike(sighting, candidate) ? whenOf(experiments, candidate.experiment) : [],
+      );
       const points = [...new Map(whens.map((when) => [JSON.stringify(when), when])).values()];
-      return { ...weaknessOf(experiments, sighting.one, sighting.cause, runMs), ...(points.length > 1 && { points }) };
+      return {
+        ...weaknessOf(experiments, sighting.experiment, sighting.cause, runMs),
+        ...(points.length > 1 && { points }),
+      };
     });
 }
 
 /** What a check that has not ended suspects, beyond its weak spots. One outcome stands for those of its connection with the same damage. */
 function provisionalIn(experiments: Experiments, { write, fault, own, runMs }: Check): WriteWeakness[] {
   const pending = experiments.provisional.filter(
-    (one) =>
-      one.write === write && experiments.faultOf(one) === fault && own.every((done) => planKey(done) !== planKey(one)),
+    (experiment) =>
+      experiment.write === write &&
+      experiments.faultOf(experiment) === fault &&
+      own.every((done) => planKey(done) !== planKey(experiment)),
   );
-  const sightings = pending.flatMap((one) => experiments.causesOf(one).map((cause) => ({ one, cause })));
-  const keyOf = ({ one, cause }: (typeof sightings)[0]): string =>
-    `${checkOf(experiments, one)} ${JSON.stringify(cause)}`;
+  const sightings = pending.flatMap((experiment) =>
+    experiments.causesOf(experiment).map((cause) => ({ experiment, cause })),
+  );
+  const keyOf = ({ experiment, cause }: (typeof sightings)[0]): string =>
+    `${checkOf(experiments, experiment)} ${JSON.stringify(cause)}`;
   return [...Map.groupBy(sightings, keyOf).values()].flatMap(([first]) =>
-    first ? weaknessOf(experiments, first.one, first.cause, runMs) : [],
+    first ? weaknessOf(experiments, first.experiment, first.cause, runMs) : [],
   );
 }
 
@@ -106,7 +123,7 @@ function unfinishedOf(experiments: Experiments, { write, fault, own }: Check): R
   const edgesOf = (plans: readonly Pick<Experiment, 'action'>[]): string[] =>
     plans.flatMap(({ action }) => (action ? edgeText(action.point) : []));
   const planned = edgesOf(fault === 'cut' ? cutsOf(experiments.normalOf(write)).map((action) => ({ action })) : []);
-  const tried = edgesOf([...own, ...experiments.provisional.filter((one) => one.write === write)]);
+  const tried = edgesOf([...own, ...experiments.provisional.filter((experiment) => experiment.write === write)]);
   const names = listOf(planned.filter((edge) => !tried.includes(edge)));
   return names ? message(`${UNFINISHED}.cut`, { names }) : message(UNFINISHED);
 }
@@ -116,8 +133,10 @@ function earlierWeaknessesIn(experiments: Experiments, check: Check): WriteWeakn
   const { write, fault } = check;
   const earlier = experiments.superseded.get(write);
   if (earlier === undefined || experiments.isTested(write, fault)) return [];
-  const own = earlier.all.filter((one) => earlier.writesIn(one).includes(write) && earlier.faultOf(one) === fault);
-  return weaknessesIn(earlier, { ...check, own });
+  const checkRuns = earlier.all.filter(
+    (experiment) => earlier.writesIn(experiment).includes(write) && earlier.faultOf(experiment) === fault,
+  );
+  return weaknessesIn(earlier, { ...check, own: checkRuns });
 }
 
 /** A second delivery may rightly stop before a read, because it has been recognized. */
@@ -133,13 +152,13 @@ function doubtsOf(
   { write, fault, own }: Check,
   { weaknesses, unmet, planCount }: Results,
 ): ResilienceMessage[] {
-  const isUnlisted = (cause: Cause): boolean => !weaknesses.some((one) => isSameSighting(cause, one));
-  const suspect = own.find((one) => experiments.causesOf(one).some(isUnlisted));
+  const isUnlisted = (cause: Cause): boolean => !weaknesses.some((weakness) => isSameSighting(cause, weakness));
+  const suspect = own.find((experiment) => experiments.causesOf(experiment).some(isUnlisted));
   if (suspect !== undefined) {
     const places = listOf(experiments.causesOf(suspect).flatMap((cause) => cause.places));
     return [message('resilience.write.unconfirmed', { places }), whenOf(experiments, suspect)];
   }
-  const [doubt] = own.flatMap((one) => (one.isInForce && experiments.judge(one).doubt) || []);
+  const [doubt] = own.flatMap((experiment) => (experiment.isInForce && experiments.judge(experiment).doubt) || []);
   if (doubt !== undefined) return [doubt];
   const { action: hang } = own.find(({ isStillWaiting }) => isStillWaiting) ?? {};
   if (hang) return [message('resilience.write.still-waiting', { edge: edgeText(hang.point) })];
@@ -154,12 +173,12 @@ function doubtsOf(
   }
   if (unmet.length === planCount) return [message(`resilience.write.unmet.${fault === 'pair' ? 'twice' : fault}`)];
   // A hold is also unmet if the service makes the second request wait, which is a correct design.
-  const missed = unmet.flatMap((one) =>
-    one.action &&
-    !isRace(one) &&
-    !['write-during', 'error'].includes(one.action.type) &&
-    (isMissedRead(experiments, one) || meetsOutcome(normal, one))
-      ? commandOf(one.action.point)
+  const missed = unmet.flatMap((experiment) =>
+    experiment.action &&
+    !isRace(experiment) &&
+    !['write-during', 'error'].includes(experiment.action.type) &&
+    (isMissedRead(experiments, experiment) || meetsOutcome(normal, experiment))
+      ? commandOf(experiment.action.point)
       : [],
   );
   return missed.length > 0 ? [message('resilience.write.missed', { names: listOf(missed) })] : [];
@@ -168,7 +187,9 @@ function doubtsOf(
 function cellOf(experiments: Experiments, check: Check): WriteCell | null {
   const { write, fault, own } = check;
   const earlier = earlierWeaknessesIn(experiments, check);
-  const found = weaknessesIn(experiments, check).filter((one) => !earlier.some((other) => isSameSighting(one, other)));
+  const found = weaknessesIn(experiments, check).filter(
+    (weakness) => !earlier.some((known) => isSameSighting(weakness, known)),
+  );
   const weaknesses = [...earlier, ...found];
   const coverage = coverageOf(experiments, write, own);
   const cell = (state: WriteCell['state'], ...said: ResilienceMessage[]): WriteCell => ({
@@ -180,7 +201,7 @@ function cellOf(experiments: Experiments, check: Check): WriteCell | null {
   });
   const isTested = experiments.isTested(write, fault);
   const plans = [...Map.groupBy(own, planKey).values()];
-  const unmet = plans.flatMap((same) => (same.some(({ isInForce }) => isInForce) ? [] : same.slice(0, 1)));
+  const unmet = plans.flatMap((group) => (group.some(({ isInForce }) => isInForce) ? [] : group.slice(0, 1)));
   const doubts = doubtsOf(experiments, check, { weaknesses, unmet, planCount: plans.length });
   if (!isTested) {
     const [provisional, doubt] = [provisionalIn(experiments, check), unfinishedOf(experiments, check)];
@@ -212,14 +233,17 @@ function cellOf(experiments: Experiments, check: Check): WriteCell | null {
 }
 
 /** For each reason, what the first experiment with it has left, and when. */
-function reviewsIn(experiments: Experiments, own: readonly Recorded[]): ResilienceMessage[] {
-  const all = own.flatMap((one) =>
-    one.isInForce && experiments.judge(one).state === 'review'
-      ? [...experiments.judge(one).reviews, ...experiments.judge(one).loose].map((review) => ({ one, ...review }))
+function reviewsIn(experiments: Experiments, checkRuns: readonly Recorded[]): ResilienceMessage[] {
+  const all = checkRuns.flatMap((experiment) =>
+    experiment.isInForce && experiments.judge(experiment).state === 'review'
+      ? [...experiments.judge(experiment).reviews, ...experiments.judge(experiment).loose].map((review) => ({
+          experiment,
+          ...review,
+        }))
       : [],
   );
-  return [...Map.groupBy(all, ({ by }) => by)].flatMap(([by, same]) => [
-    message(`resilience.write.review.${by}`, { names: listOf(same.map(({ difference }) => nameOf(difference))) }),
-    ...same.slice(0, 1).map(({ one }) => whenOf(experiments, one)),
+  return [...Map.groupBy(all, ({ by }) => by)].flatMap(([by, group]) => [
+    message(`resilience.write.review.${by}`, { names: listOf(group.map(({ difference }) => nameOf(difference))) }),
+    ...group.slice(0, 1).map(({ experiment }) => whenOf(experiments, experiment)),
   ]);
 }

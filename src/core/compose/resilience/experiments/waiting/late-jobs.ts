@@ -28,8 +28,8 @@ export function slowlyPolled(
   startMs: number,
   endMs: number,
 ): Map<string, string> {
-  const slow = [...Map.groupBy(idle, ({ call }) => callKey(call)).values()].filter((same) => {
-    const times = [...same.map(({ atMs }) => atMs), endMs];
+  const slow = [...Map.groupBy(idle, ({ call }) => callKey(call)).values()].filter((group) => {
+    const times = [...group.map(({ atMs }) => atMs), endMs];
     const gapMs = times.reduce((longest, atMs, index) => Math.max(longest, atMs - (times[index - 1] ?? startMs)), 0);
     return gapMs > POLL_PERIOD_MS && gapMs <= SLOW_PERIOD_MS;
   });
@@ -83,10 +83,12 @@ export function expectedLateMs(
   { calls }: Experiment,
 ): number {
   const tables = new Set(calls.map((call) => tableWrittenBy(stores, call)));
-  const own = late.filter(
-    (one) => one.call.isJob && mayFollow(sentMs, one) && tables.has(tableWrittenBy(stores, one.call)),
+  const writeCalls = late.filter(
+    (timed) => timed.call.isJob && mayFollow(sentMs, timed) && tables.has(tableWrittenBy(stores, timed.call)),
   );
-  const firsts = [...Map.groupBy(own, ({ call }) => callKey(call)).values()].flatMap((same) => same.slice(0, 1));
+  const firsts = [...Map.groupBy(writeCalls, ({ call }) => callKey(call)).values()].flatMap((group) =>
+    group.slice(0, 1),
+  );
   return Math.max(0, ...firsts.map(({ atMs }) => atMs - sentMs));
 }
 
@@ -102,7 +104,7 @@ export function overdueIn(jobs: readonly TimedCall[], sentMs: number, nextMs: nu
 /** Whether a longer wait has changed what the write had stored by then. A timer does not. */
 export function hasMovedOn(early: Experiment, late: Experiment): boolean {
   const stored = new Set(early.changes.map(placeOf));
-  return differencesOf(early.changes, late.changes).some((one) => stored.has(placeOf(one)));
+  return differencesOf(early.changes, late.changes).some((difference) => stored.has(placeOf(difference)));
 }
 
 /** The late writes that are part of no write's normal outcome. */

@@ -118,22 +118,25 @@ function mayHaveDeferred(normal: NormalOutcome, { responses, calls }: Experiment
   const isDeliberate = ({ store }: Difference): boolean =>
     !normal.setting.keyStores.includes(store) ||
     calls.some((call) => call.to === store && isWrite(call) && !call.isJob && !usual.has(callKey(call)));
-  const isSign = (one: Difference): boolean =>
-    isOtherState(one) ||
-    (one.op === 'insert' && (one.type === 'extra' || (one.column !== undefined && one.seen?.isEmpty === true))) ||
-    (one.op === 'update' && one.type === 'extra' && one.seen?.isLabel === true);
+  const isSign = (difference: Difference): boolean =>
+    isOtherState(difference) ||
+    (difference.op === 'insert' &&
+      (difference.type === 'extra' || (difference.column !== undefined && difference.seen?.isEmpty === true))) ||
+    (difference.op === 'update' && difference.type === 'extra' && difference.seen?.isLabel === true);
   return (
     responses[0]?.isAcknowledged === true &&
     all.some(({ type, store }) => type === 'missing' && !normal.isQueue(store)) &&
-    all.some((one) => isSign(one) && isDeliberate(one))
+    all.some((difference) => isSign(difference) && isDeliberate(difference))
   );
 }
 
 /** Stopped workers have just had their turn, so only a state can still wait for them. No job stores the row of a request that has failed. */
-function mayBePending({ beforeWorkers, responses }: Experiment, one: Difference): boolean {
+function mayBePending({ beforeWorkers, responses }: Experiment, difference: Difference): boolean {
   const isDangling =
-    !responses[0]?.isAcknowledged && one.column !== undefined && (one.expected?.masked ?? STAMP) !== STAMP;
-  return beforeWorkers ? isOtherState(one) : one.type !== 'missing' && !isDangling;
+    !responses[0]?.isAcknowledged &&
+    difference.column !== undefined &&
+    (difference.expected?.masked ?? STAMP) !== STAMP;
+  return beforeWorkers ? isOtherState(difference) : difference.type !== 'missing' && !isDangling;
 }
 
 /**
@@ -185,7 +188,7 @@ export function backoffMs(
   const isWaiting = (row: Change): boolean =>
     row.op === 'insert' &&
     recovered.calls.some((call) => call.isJob && isWrite(call) && !isInsert(call) && tableOf(call) === row.table) &&
-    [...normal.effect, ...recovered.changes].every((other) => placeOf(other) !== placeOf(row));
+    [...normal.effect, ...recovered.changes].every((change) => placeOf(change) !== placeOf(row));
   return experiment.changes.some(isWaiting) ? longMs : Math.min(longMs, JITTER * recovered.lateMs);
 }
 
@@ -214,7 +217,7 @@ export function patienceMs(
   if (mayRetryCache) return hasWaited || isKnown ? settledMs + SUSPICION_MS : (arrivalMs ?? RETRY_MS);
   if (kind === 'repeated-write') return Math.max(usualMs, SETTLE_MS);
   if (kind !== null) {
-    const hasTraces = [...differences, ...remarks].some((one) => mayBePending(experiment, one));
+    const hasTraces = [...differences, ...remarks].some((difference) => mayBePending(experiment, difference));
     // A repeat must not confirm a loss that its job has yet to repair.
     if (hasQueuedJob(normal, experiment)) return hasWaited ? Math.max(briefMs, JITTER * slowestRecoveryMs) : longMs;
     if (hasWaited) return briefMs;

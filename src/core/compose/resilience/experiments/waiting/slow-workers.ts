@@ -40,7 +40,7 @@ export class WorkerWatch {
       if (silentMs > POLL_PERIOD_MS && atMs - sinceMs < SETTLE_MS) caller.noticed.add(queue);
     }
     if (isInsert(call))
-      for (const waiting of [this.#inserted, ...[...this.#callers.values()].map((one) => one.waiting)])
+      for (const waiting of [this.#inserted, ...[...this.#callers.values()].map((known) => known.waiting)])
         if (!waiting.has(place)) waiting.set(place, atMs);
     caller.waiting.clear();
     caller.lastMs = atMs;
@@ -68,7 +68,7 @@ export class WorkerWatch {
       const queues = [...deletesFrom].filter((place) => ignored.has(place));
       const onlyPolls =
         !this.#callees.has(service) &&
-        [...upstreams].every((one) => stores.includes(one) && !keyStores.includes(one)) &&
+        [...upstreams].every((upstream) => stores.includes(upstream) && !keyStores.includes(upstream)) &&
         ![...deletesFrom].some((place) => noticed.has(place));
       return onlyPolls && queues.length > 0 ? { service, queues } : [];
     });

@@ -41,9 +41,9 @@ export function processesOf({ pid: leader, copy }: Command, candidates = process
   });
   const isMarked = (pid: number): boolean =>
     copy !== null && readProcess(pid, 'environ').split('\0').includes(`${COPY_VARIABLE}=${copy}`);
-  const own = new Set(processes.flatMap(({ pid, session }) => (session === leader || isMarked(pid) ? pid : [])));
-  for (const member of own) for (const { pid, parent } of processes) if (parent === member) own.add(pid);
-  return [...own];
+  const started = new Set(processes.flatMap(({ pid, session }) => (session === leader || isMarked(pid) ? pid : [])));
+  for (const member of started) for (const { pid, parent } of processes) if (parent === member) started.add(pid);
+  return [...started];
 }
 
 /** Returns whether the process, or the group of a negative id, exists. */
@@ -63,8 +63,9 @@ export async function endCommand(command: Command): Promise<void> {
     return;
   }
   const send = (name: NodeJS.Signals | 0): boolean =>
-    (canInspectProcesses ? processesOf(command) : pid === null ? [] : [-pid]).filter((one) => signal(one, name))
-      .length > 0;
+    (canInspectProcesses ? processesOf(command) : pid === null ? [] : [-pid]).filter((processId) =>
+      signal(processId, name),
+    ).length > 0;
   const grace = AbortSignal.timeout(GRACE_MS);
   for (let isLeft = send('SIGTERM'); isLeft; isLeft = send(grace.aborted ? 'SIGKILL' : 0)) await pause(POLL_MS);
 }

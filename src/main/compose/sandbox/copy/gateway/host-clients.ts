@@ -31,7 +31,7 @@ export function socketsOf(pid: number): number[] {
 
 /** Null if the socket is another user's, or has been closed. */
 export function ownerOf(inode: number): HostClient | null {
-  const pid = processIds().find((one) => socketsOf(one).includes(inode));
+  const pid = processIds().find((processId) => socketsOf(processId).includes(inode));
   if (pid === undefined) return null;
   return {
     name: `${readProcess(pid, 'comm').replaceAll(/[^ -~]/g, '')} (process ${pid})`,

@@ -32,7 +32,7 @@ export async function connectedClients(
       if (container !== undefined) return refusal(container, service, port);
       if (!isStore(service, port) && (canInspectProcesses || !hasCommand)) return [];
       const published = ports.filter(({ target }) => target === port && canInspectProcesses);
-      const [inode] = published.flatMap((one) => socketsTo(Number(one.published)));
+      const [inode] = published.flatMap((mapping) => socketsTo(Number(mapping.published)));
       return refusal(inode === undefined ? undefined : ownerOf(inode)?.name, service, port);
     });
   };
@@ -62,11 +62,11 @@ export class Admission {
     const processes = processesOf(this.#command(), candidates);
     // Before and after the command, a client loses nothing but its connection, and cannot spoil what is learned.
     if (processes.length === 0) return false;
-    const own = new Set(processes.flatMap(socketsOf));
+    const commandSockets = new Set(processes.flatMap(socketsOf));
     let hasLeft = false;
-    for (const inode of sockets.filter((one) => !this.#admitted.has(one))) {
-      const owner = own.has(inode) ? null : ownerOf(inode);
-      if (own.has(inode) || (owner?.isInContainer !== false && (await this.#hasContainers())))
+    for (const inode of sockets.filter((socket) => !this.#admitted.has(socket))) {
+      const owner = commandSockets.has(inode) ? null : ownerOf(inode);
+      if (commandSockets.has(inode) || (owner?.isInContainer !== false && (await this.#hasContainers())))
         this.#admitted.add(inode);
       else if (socketsTo(hostPort).includes(inode)) return refusal(owner?.name, service, port);
       else hasLeft = true;

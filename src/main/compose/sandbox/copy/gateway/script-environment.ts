@@ -31,9 +31,9 @@ function portFunction({ ports }: ScriptNames): string {
       `${quote(`${service} ${replica} ${target}`)} | ${quote(`${container} 1 ${target}`)}`,
       quote(published),
     ]),
-    ...[...Map.groupBy(ports, ({ container }) => container)].map(([container, own]) => [
+    ...[...Map.groupBy(ports, ({ container }) => container)].map(([container, containerPorts]) => [
       quote(`${container} 1 `),
-      own.map(({ target, published }) => quote(`${target}/tcp -> ${published}`)).join(' '),
+      containerPorts.map(({ target, published }) => quote(`${target}/tcp -> ${published}`)).join(' '),
     ]),
   ];
   return `print_port() {

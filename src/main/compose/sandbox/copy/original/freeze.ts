@@ -41,7 +41,7 @@ export async function thaw(
   present: readonly OriginalContainer[],
 ): Promise<Thawed> {
   const thawed: Thawed = { failures: [], moved: [] };
-  const containers = present.filter(({ id }) => frozen.some((one) => one.id === id));
+  const containers = present.filter(({ id }) => frozen.some((entry) => entry.id === id));
   const wanted = containers.flatMap((container) =>
     (frozen.find(({ id }) => id === container.id)?.endpoints ?? []).map((endpoint) => ({ container, endpoint })),
   );
@@ -55,7 +55,9 @@ export async function thaw(
     if (address && address !== endpoint.address) thawed.moved.push(container.name);
   }
   const paused = containers.filter(({ state }) => state === 'paused');
-  await Promise.all(paused.map((one) => target.docker.act(one.name, one.id, 'unpause').catch(failed(one))));
+  await Promise.all(
+    paused.map((container) => target.docker.act(container.name, container.id, 'unpause').catch(failed(container))),
+  );
   await Promise.allSettled([...releases.values()].map((release) => release()));
   return thawed;
 }
@@ -77,7 +79,7 @@ function* inOrderOfConnection(connections: readonly Connection[]): Generator<Con
         addressNumber(rival.endpoint.address) < addressNumber(endpoint.address),
     );
   while (pending.size > 0) {
-    const due = [...Map.groupBy(pending, ({ container }) => container).values()].flatMap((own) => own.slice(0, 1));
+    const due = [...Map.groupBy(pending, ({ container }) => container).values()].flatMap((group) => group.slice(0, 1));
     for (const next of [due.find(isLowest) ?? due[0] ?? []].flat()) {
       pending.delete(next);
       yield next;
@@ -92,7 +94,7 @@ async function reconnect(
   { network, address: wanted, settings }: Endpoint,
   releases: Releases,
 ): Promise<string> {
-  const current = endpoints.find((one) => one.network === network);
+  const current = endpoints.find((endpoint) => endpoint.network === network);
   if (current && settings.Aliases.every((alias) => current.settings.Aliases.includes(alias))) return current.address;
   // At a start, the engine connects a container without networks to its first one, but without its aliases.
   if (current) await networks.disconnect(id, network);

@@ -18,7 +18,7 @@ export async function resumeOriginal(target: CopyEngine, copy: CopyRecord, mayBe
   if (copy.frozen.length + copy.stopped.length === 0) return { failures: [], moved: [] };
   const present = await target.originals.containers(copy.original);
   const { failures, moved } = await thaw(target, copy.frozen, present);
-  const ended = present.filter((one) => !isUp(one) && copy.frozen.some(({ id }) => id === one.id));
+  const ended = present.filter((container) => !isUp(container) && copy.frozen.some(({ id }) => id === container.id));
   const ids = [...copy.stopped, ...ended.map(({ id }) => id)];
   const notStarted = ids.length === 0 ? '' : await startOriginal(target, copy.original, ids, mayBeStopping);
   return { failures: [...failures, notStarted].filter(Boolean), moved };
@@ -121,7 +121,7 @@ export class OriginalProject {
       differencesOf(
         this.#target,
         before,
-        containers.find((one) => one.id === id),
+        containers.find((container) => container.id === id),
         options,
       ),
     );
@@ -137,16 +137,16 @@ export class OriginalProject {
     const { originals } = this.#target;
     const [containers, volumes] = await Promise.all([originals.containers(this.#record.original), originals.volumes()]);
     const changeOf = ({ id, name, startedAt, isOneOff }: OriginalContainer): string[] => {
-      const now = containers.find((one) => one.id === id);
+      const now = containers.find((container) => container.id === id);
       if (now === undefined) return isOneOff ? [] : [`${name} was removed`];
       return now.startedAt === startedAt || this.#record.stopped.includes(id) ? [] : [`${name} was started`];
     };
-    const added = containers.filter(({ name }) => !before.containers.some((one) => one.name === name));
+    const added = containers.filter(({ name }) => !before.containers.some((container) => container.name === name));
     return [
       ...before.containers.flatMap(changeOf),
       ...added.map(({ name }) => `${name} was created`),
       ...before.volumes.flatMap((name) =>
-        volumes.some((one) => one.name === name) ? [] : `the volume ${name} was removed`,
+        volumes.some((volume) => volume.name === name) ? [] : `the volume ${name} was removed`,
       ),
     ];
   }

@@ -15,22 +15,25 @@ const GRACE_MS_MIN = 10_000;
 const stopGently = ({ docker }: CopyEngine, { name, id, graceMs }: OriginalContainer): Promise<boolean> =>
   docker.act(name, id, 'stop', { graceMs: Math.max(graceMs, GRACE_MS_MIN) });
 
-const needs = (one: OriginalContainer, other: OriginalContainer): boolean =>
-  one.joins.includes(other.id) || one.dependsOn.some(({ service }) => service === other.service);
+const needs = (container: OriginalContainer, dependency: OriginalContainer): boolean =>
+  container.joins.includes(dependency.id) || container.dependsOn.some(({ service }) => service === dependency.service);
 
 /** Returns what failed, by container. */
 async function inOrder(
   containers: readonly OriginalContainer[],
-  waitsFor: (one: OriginalContainer, other: OriginalContainer) => boolean,
+  waitsFor: (container: OriginalContainer, dependency: OriginalContainer) => boolean,
   work: (container: OriginalContainer) => Promise<void>,
 ): Promise<string> {
-  const named = (name: string): OriginalContainer[] => containers.filter((one) => one.name === name);
+  const named = (name: string): OriginalContainer[] => containers.filter((container) => container.name === name);
   const outcomes = await outcomesOf(
     containers.map(({ name }) => name),
     async (name) => {
       await Promise.all(named(name).map(work));
     },
-    (name) => named(name).flatMap((one) => containers.flatMap((other) => (waitsFor(one, other) ? other.name : []))),
+    (name) =>
+      named(name).flatMap((container) =>
+        containers.flatMap((dependency) => (waitsFor(container, dependency) ? dependency.name : [])),
+      ),
   );
   return outcomes.flatMap((outcome) => (outcome.ok ? [] : `${outcome.node}: ${clauseOf(outcome.error)}`)).join('; ');
 }
@@ -42,11 +45,11 @@ export async function stopOriginal(
   containers: readonly OriginalContainer[],
 ): Promise<void> {
   const hooks = hooksOfProject(target, project);
-  const stop = async (one: OriginalContainer): Promise<void> => {
-    await hooks.run(one.name, { ...one, oneOff: false }, 'pre_stop');
-    await stopGently(target, one);
+  const stop = async (container: OriginalContainer): Promise<void> => {
+    await hooks.run(container.name, { ...container, oneOff: false }, 'pre_stop');
+    await stopGently(target, container);
   };
-  const failed = await inOrder(containers, (one, other) => needs(other, one), stop);
+  const failed = await inOrder(containers, (container, dependency) => needs(dependency, container), stop);
   if (failed !== '') throw new OrreryError('sandbox-failed', { reason: `${project} did not stop (${failed})` });
 }
 
@@ -64,7 +67,9 @@ export async function startOriginal(
   const containers = (await originals.containers(project)).filter(({ id }) => ids.includes(id));
   const hooks = hooksOfProject(target, project);
   const isAwaited = ({ service }: OriginalContainer): boolean =>
-    containers.some(({ dependsOn }) => dependsOn.some((one) => one.service === service && one.until === 'healthy'));
+    containers.some(({ dependsOn }) =>
+      dependsOn.some((dependency) => dependency.service === service && dependency.until === 'healthy'),
+    );
   return inOrder(containers, needs, async (container) => {
     const { id, name, state } = container;
     if (mayBeStopping && state === 'running') await stopGently(target, container);
