@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { beforeEach, expect, test } from 'vitest';
 import type { Client } from '#contract/contract.ts';
 import type { ResilienceState } from '#contract/resilience-schema.ts';
 import { EMPTY_SNAPSHOT } from '#core/shared/state/cluster-snapshot.ts';
@@ -21,8 +21,11 @@ const REPORT: ResilienceReport = {
   services: [],
   notes: [],
 };
-const folder = mkdtempSync(path.join(os.tmpdir(), 'orrery-resilience-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+let folder = '';
+beforeEach(() => {
+  const created = (folder = mkdtempSync(path.join(os.tmpdir(), 'orrery-resilience-')));
+  return () => rmSync(created, { recursive: true, force: true, maxRetries: 3 });
+});
 const START = { faults: ['hung' as const], only: ['web → store'], requests: ['GET web:8000/'] };
 
 /** A service whose run ends when the test resolves it, or rejects when its signal aborts. */
@@ -165,4 +168,16 @@ test("a project's report comes back when it is opened after another", async () =
     await handlers['resilience.recall'](undefined);
     expect(await until(() => true)).toMatchObject({ project: name, report: { project: name } });
   }
+});
+
+test('a retest begins with the report of its project, although another was tested in between', async () => {
+  const snapshot = { ...SHOP };
+  const { keeper, handlers, until, resolve } = keeperOf(snapshot);
+  await handlers['resilience.start'](START);
+  resolve(REPORT);
+  await keeper.close();
+  const later = keeperOf(snapshot, { 'resilience.report': { ...REPORT, project: 'blog', startedAtMs: 7 } });
+  await later.handlers['resilience.start'](START);
+  expect((await later.until(() => true)).report).toEqual((await until(() => true)).report);
+  await later.keeper.close();
 });

@@ -119,7 +119,8 @@ export class ResilienceService {
   }
 
   async #start(start: ResilienceStart): Promise<null> {
-    await (this.#restored ??= this.#restore());
+    // A retest needs the project's earlier findings, also if another project has been tested in between.
+    await this.#recall();
     const client = this.#connect();
     const { project, faults } = await client.call('cluster.picture', undefined).finally(() => client.close());
     if (project === null) throw new OrreryError('no-project');
@@ -154,7 +155,7 @@ export class ResilienceService {
     signal: AbortSignal,
   ): Promise<void> {
     const client = this.#connect();
-    const previous = isFurtherCopy(start) ? null : (this.#state.value?.report ?? (await this.#saved.latestOf(name)));
+    const previous = isFurtherCopy(start) ? null : (this.#state.value?.report ?? null);
     const run: ResilienceRun = { report: null, recording: null, outputs: this.#state.value?.run?.outputs ?? {} };
     let [file, ending]: [RecordingFile | null, Partial<ResilienceState>] = [null, {}];
     const logTexts = new Map(Object.entries(run.outputs));

@@ -42,11 +42,6 @@ export class SavedRuns {
     return reports.filter((report) => report !== null);
   }
 
-  /** A retest needs it if another project has been tested in between. */
-  async latestOf(project: string): Promise<ResilienceReport | null> {
-    return (await this.readAll()).find((report) => report.project === project) ?? null;
-  }
-
   async list(): Promise<SavedRun[]> {
     return (await this.readAll()).map((report) => {
       const { project, startedAtMs, tookMs, end = 'complete' } = report;

@@ -193,7 +193,7 @@ export class Journey {
     const { call, isEntry } = seen;
     if (isEntry && call.role === 'read') {
       this.#openReads.add(seen);
-      void seen.ended.then(() => this.#openReads.delete(seen));
+      seen.ended.then(() => this.#openReads.delete(seen)).catch(() => undefined);
     }
     // What a GET stores is no part of the write before it.
     if (this.#settling && call.role === 'write' && [...this.#openReads].some(({ callee }) => callee === seen.caller)) {

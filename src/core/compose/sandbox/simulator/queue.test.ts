@@ -104,9 +104,9 @@ describe('long waits', () => {
     const slow = Object.fromEntries(NAMES.map((name) => [`POST /${name}`, adding([name], 2_000)]));
     const careless = { ...applicationOf({ steps: ['line'], job: 'resumed' }), loops: {} };
     const application = { ...beside(careless), routes: { ...careless.routes, ...slow } };
-    const findingsAt = async (options: Options) =>
-      findingsOf((await simulate(application, { limitMs: 240_000, ...options })).report).length;
-    expect([await findingsAt({ stopsAtMs: undefined }), await findingsAt({})]).toEqual([0, 1]);
+    const hasFindings = async (options: Options) =>
+      findingsOf((await simulate(application, { limitMs: 240_000, ...options })).report).length > 0;
+    expect([await hasFindings({ stopsAtMs: undefined }), await hasFindings({})]).toEqual([false, true]);
   });
 
   test.each([

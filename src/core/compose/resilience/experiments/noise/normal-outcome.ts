@@ -8,6 +8,7 @@ import { Interchangeable } from './interchangeable.ts';
 import { withoutIdlePolls } from './idle-polls.ts';
 import { cellKey, constantColumnsOf, steadyCellsOf, withoutValue } from './steady-values.ts';
 import { isBesideQueue, isOwnKey, mayMoveJob } from './queue-keys.ts';
+import { countersOf, movedElsewhere, partedColumnsIn } from './repeat-differences.ts';
 import type { Sequence } from './sequences.ts';
 import { Stamps } from './stamps.ts';
 import { replacesRows, transientPlacesOf } from './undone-steps.ts';
@@ -45,33 +46,6 @@ const backgroundTablesIn = ({ background }: Setting, calls: readonly ExperimentC
     const isOwn = calls.some((call) => isWrite(call) && call.to === to && call.command?.endsWith(` ${table}`));
     return table === undefined || isOwn ? [] : placeOf({ store: to, table });
   });
-
-/** The JSON columns that differ between two repeats, and have the same paths in both. A random key would be new each time. */
-function partedColumnsIn(repeats: readonly Change[][]): string[] {
-  const pathsIn = (changes: readonly Change[], column: string): string =>
-    changes
-      .flatMap((row) => Object.entries(row.cells).filter(([name]) => columnOf(row, name) === column))
-      .flatMap(([, { parts = {} }]) => Object.keys(parts))
-      .toSorted()
-      .join();
-  const [first = [], second = []] = repeats;
-  return volatileColumns(repeats).filter((column) => {
-    const paths = pathsIn(first, column);
-    return paths !== '' && paths === pathsIn(second, column);
-  });
-}
-
-/** The rows of `secondChanges` with a number that has moved as in `firstChanges`, but in another row, such as a random shard of a counter. */
-function movedElsewhere(firstChanges: readonly Change[], secondChanges: readonly Change[]): Change[] {
-  const movesOf = (row: Change): string[] =>
-    Object.entries(row.cells).flatMap(([name, { by }]) =>
-      row.op === 'update' && by ? `${columnOf(row, name)} ${by}` : [],
-    );
-  const [moves, varying] = [new Set(firstChanges.flatMap(movesOf)), volatileColumns([firstChanges, secondChanges])];
-  return secondChanges.filter((row) =>
-    movesOf(row).some((move) => moves.has(move) && varying.includes(move.replace(/ \S+$/, ''))),
-  );
-}
 
 export class NormalOutcome {
   readonly setting: Setting;
@@ -183,15 +157,7 @@ export class NormalOutcome {
       classified.expiring.some(({ store }) => setting.keyStores.includes(store)),
     ];
     this.#besideQueue = this.effect.filter((row) => this.isQueue(row.store) && (second?.shown || isOwn(row)));
-    const doubled = differencesOf(this.effect, inTurn ? this.compared(inTurn.changes) : this.effect);
-    const grown = new Set(doubled.filter(({ column }) => column === undefined).map(placeOf));
-    this.counters = new Set(
-      doubled.flatMap((cell) =>
-        cell.op === 'insert' && cell.column && !cell.seen?.isLabel && !grown.has(placeOf(cell))
-          ? columnOf(cell, cell.column)
-          : [],
-      ),
-    );
+    this.counters = countersOf(this.effect, inTurn ? this.compared(inTurn.changes) : this.effect);
     const places = new Set(this.effect.map(placeOf));
     const holdsOutcome = (change: Change): boolean =>
       places.has(placeOf(change)) || (replacesRows(this.calls, change) && !this.#isShortLived(change));
