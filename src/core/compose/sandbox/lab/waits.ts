@@ -96,7 +96,8 @@ export class Waits {
   noteEnd({ experiment, normal, causes }: Draft, ms: number): void {
     const traces = tracesOf(experiment, causes);
     if (ms > Math.max(jobsEndMs(normal, experiment), this.#timedOut.get(traces) ?? 0)) this.#timedOut.set(traces, ms);
-    if (experiment.silent === undefined || experiment.waitedMs < SWEEP_MS) return;
+    // A retry that is sent again and again calls the stores itself.
+    if (experiment.silent === undefined || experiment.waitedMs < SWEEP_MS || experiment.action?.isRetried) return;
     // A store that any wait has seen called is polled.
     for (const key of endsProcess(experiment) ? ['', exitOf(experiment)] : [''])
       this.#silent.set(
