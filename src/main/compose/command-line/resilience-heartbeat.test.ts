@@ -1,8 +1,11 @@
+import os from 'node:os';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import type { CommandPorts } from '../../shared/command-line/ports.ts';
 import { Heartbeat } from './resilience-heartbeat.ts';
 
-function start(waitsForUser: boolean) {
+function start(waitsForUser: boolean, loadPerCore = 0) {
+  const load = vi.spyOn(os, 'loadavg').mockReturnValue([loadPerCore * os.availableParallelism()]);
+  onTestFinished(() => load.mockRestore());
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
   const lines: string[] = [];
@@ -29,4 +32,10 @@ test('does not interrupt a user who is clicking through the application', () => 
   const { lines } = start(true);
   vi.advanceTimersByTime(60_000);
   expect(lines).toEqual([]);
+});
+
+test('says once that the machine is overloaded', () => {
+  const { lines } = start(false, 20);
+  vi.advanceTimersByTime(60_000);
+  expect(lines.filter((line) => line.includes('overloaded'))).toHaveLength(1);
 });

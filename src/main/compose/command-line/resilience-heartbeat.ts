@@ -1,7 +1,9 @@
 /** Prints a line whenever the `resilience` command has been silent for a while, so that a long step does not look like a hang. */
+import os from 'node:os';
 import { formatRoundedMs } from '#core/compose/resilience/message.ts';
 import type { ResilienceProgress } from '#core/compose/resilience/runner/progress.ts';
 import type { CommandPorts } from '../../shared/command-line/ports.ts';
+import { MAX_LOAD_PER_CORE } from '../resilience/run-resilience.ts';
 
 const SILENCE_MS = 10_000;
 
@@ -11,6 +13,7 @@ export class Heartbeat {
   readonly #startMs = Date.now();
   readonly #timer = setInterval(() => this.#beat(), SILENCE_MS).unref();
   #isUsersTurn: boolean;
+  #hasWarned = false;
   #step = '';
   #endMs: number | null = null;
 
@@ -46,6 +49,16 @@ export class Heartbeat {
     const leftMs = (this.#endMs ?? 0) - Date.now();
     const left = leftMs > 0 ? `, about ${formatRoundedMs(leftMs)} left` : '';
     this.ports.stderr(`  still working${this.#step} (${formatRoundedMs(Date.now() - this.#startMs)} so far${left})\n`);
+    this.#warnOfLoad();
+  }
+
+  #warnOfLoad(): void {
+    const [load = 0, cores] = [os.loadavg()[0], os.availableParallelism()];
+    if (this.#hasWarned || load <= MAX_LOAD_PER_CORE * cores) return;
+    this.#hasWarned = true;
+    this.ports.stderr(
+      `  the machine is overloaded (load ${Math.round(load)} on ${cores} cores), so the smoke test may time out, and checks may be inconclusive\n`,
+    );
   }
 
   [Symbol.dispose](): void {

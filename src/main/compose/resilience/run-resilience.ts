@@ -29,7 +29,7 @@ import { recordingObserver } from './synthetic-traffic-observer.ts';
 /** The runner looks at the traffic this often, and whenever an effect has ended. */
 const STEP_MS = 250;
 /** Above this load average per core, waits for the CPU are comparable to a short backoff. Windows reports no load. */
-const MAX_LOAD_PER_CORE = 4;
+export const MAX_LOAD_PER_CORE = 4;
 const MAX_STALL_MS = 5_000;
 const LOAD_SAMPLE_MS = 2_000;
 /** How long the containers' memory is sampled at the start. */
