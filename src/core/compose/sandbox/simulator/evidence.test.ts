@@ -35,6 +35,11 @@ test.each<[string, Design, string]>([
     'credits:*.value has a wrong value',
   ],
   [
+    'a first credit that equals a new id is doubled',
+    { steps: ['import'], extras: ['credit'], defect: 'resent-credit' },
+    'credits:*.value has a wrong value',
+  ],
+  [
     'a card is charged another amount',
     { steps: ['state'], extras: ['charge'], defect: 'stale-retry' },
     'POST /charges is called with different data',
@@ -43,6 +48,11 @@ test.each<[string, Design, string]>([
   [
     'a failed checkout empties the cart',
     { steps: ['line'], extras: ['cart'], defect: 'early-removal', retries: false },
+    'already deleted data in redis: cart:*',
+  ],
+  [
+    'a failed checkout empties a cart beside a queue',
+    { steps: ['line'], extras: ['cart'], job: 'swept', defect: 'early-removal', retries: false },
     'already deleted data in redis: cart:*',
   ],
 ])('%s', async (_, design, harm) => {
@@ -119,4 +129,9 @@ test('a quantity of 2 under the id 2 is not taken for a quantity of 1 under the 
     return (await cut(routeOf(handler))).state;
   };
   expect([await stateOf(2), await stateOf(1)]).toEqual(['review', 'fine']);
+});
+
+test('a time in a column of settings is no time of last use', async () => {
+  const application = applicationOf({ steps: ['option'], defect: 'autocommit' });
+  expect(statesOf((await simulate(application, { faults: ['kill'] })).report)[ROUTE]).toEqual({ kill: 'review' });
 });

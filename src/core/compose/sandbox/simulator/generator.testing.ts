@@ -28,7 +28,7 @@ export function generateDesign(seed: number): Design {
   const job = random() < 0.3 ? pick(JOBS) : undefined;
   // A large write takes the longest to simulate.
   const steps = shuffled(STEPS).filter((step) => step !== 'import' || random() < 0.25);
-  return {
+  const design: Design = {
     steps: [...new Set([...steps.slice(0, 1 + Math.floor(3 * random())), ...(needs?.steps ?? [])])],
     extras: [...new Set([...EXTRAS.filter(() => random() < 0.2), ...(needs?.extras ?? [])])],
     retries: random() < 0.6,
@@ -39,4 +39,7 @@ export function generateDesign(seed: number): Design {
     amount: pick([1, 1, 5, 7, 50]) ?? 1,
     backoffMs: pick([100, 500, 2_000, 8_000, 20_000]) ?? 0,
   };
+  // Without a new order, a second request would charge for a record that is paid. The oracle would take that for intended.
+  const needsOrder = design.extras?.includes('charge') && design.steps.includes('state');
+  return needsOrder ? { ...design, steps: [...new Set([...design.steps, 'line' as const])] } : design;
 }

@@ -20,10 +20,10 @@ async function checksOf(seed: number) {
 test.each(Array.from({ length: COUNT / BATCH }, (_, batch) => batch * BATCH + 1))(
   'from seed %i, no wrong final state passes, and no right one is a weak spot',
   async (first) => {
-    const checks = [];
+    const checks: Awaited<ReturnType<typeof checksOf>> = [];
     for (let seed = first; seed < first + BATCH; seed += 1) checks.push(...(await checksOf(seed)));
-    expect(checks.filter(({ state, wrong }) => wrong && ['fine', 'none'].includes(state))).toEqual([]);
-    expect(checks.filter(({ state, wrong }) => !wrong && state === 'weak')).toEqual([]);
+    const isFalse = ({ state, wrong }: (typeof checks)[0]) => (wrong ? ['fine', 'none'] : ['weak']).includes(state);
+    expect(checks.filter(isFalse)).toEqual([]);
     // Both laws would also hold without any verdict.
     expect(checks.filter(({ state }) => state === 'unclear' || state === 'untested').length).toBeLessThan(
       checks.length / 10,

@@ -3,6 +3,7 @@
  * expires, and a call whose repeat its receiver may ignore. Such a difference takes the ✓ away, and is no weak spot by itself. Pure.
  */
 import { compareCounts, differencesOf, subjectOf } from '../model/differences.ts';
+import { placeOf } from '../model/places.ts';
 import type { NormalOutcome } from '../noise/normal-outcome.ts';
 import { outcomeOf, type Outcome } from './outcome.ts';
 import type { Review } from './verdict.ts';
@@ -35,11 +36,19 @@ function noiseOf(normal: NormalOutcome): Set<string> {
   return subjects;
 }
 
-/** A request that fails has used its session all the same. A time in the future is not among these, but is compared strictly. */
-const isLastUse = ({ by, difference }: Review): boolean =>
-  by === 'varying' && difference.op === 'update' && difference.type === 'extra' && difference.seen?.isTime === true;
+/**
+ * A request that fails has used its session all the same. A column that also holds compared values is no time of last use. Nor is
+ * a time in the future, which is compared strictly.
+ */
+function isLastUse(normals: readonly NormalOutcome[], { by, difference }: Review): boolean {
+  const { op, type, seen, column = '' } = difference;
+  const holdsData = ({ effect }: NormalOutcome): boolean =>
+    effect.some((row) => placeOf(row) === placeOf(difference) && row.op === 'update' && column in row.cells);
+  return by === 'varying' && op === 'update' && type === 'extra' && seen?.isTime === true && !normals.some(holdsData);
+}
 
 export const looseDifferencesOf = (normals: readonly NormalOutcome[], expected: Outcome, seen: Outcome): Review[] =>
   allBetween(expected, seen).filter(
-    (review) => !isLastUse(review) && normals.every((normal) => !noiseOf(normal).has(subjectOf(review.difference))),
+    (review) =>
+      !isLastUse(normals, review) && normals.every((normal) => !noiseOf(normal).has(subjectOf(review.difference))),
   );

@@ -7,7 +7,7 @@ import { placeOf, placeUsedBy } from '../model/places.ts';
 import { Interchangeable } from './interchangeable.ts';
 import { withoutIdlePolls } from './idle-polls.ts';
 import { cellKey, constantColumnsOf, steadyCellsOf, withoutValue } from './steady-values.ts';
-import { isBesideQueue, isOwnKey, mayMoveJob } from './queue-keys.ts';
+import { isBesideQueue, isCounter, isOwnKey, mayMoveJob } from './queue-keys.ts';
 import { countersOf, movedElsewhere, partedColumnsIn } from './repeat-differences.ts';
 import type { Sequence } from './sequences.ts';
 import { Stamps } from './stamps.ts';
@@ -150,7 +150,8 @@ export class NormalOutcome {
     this.#stamps = new Stamps(setting, [firstChanges, secondChanges], this.#volatile, this.calls);
     for (const column of this.#volatile) if (this.#stamps.has(column)) this.#volatile.delete(column);
     const isOwn = (row: Change): boolean => isOwnKey(row, this.calls.filter(isWrite));
-    this.#ownDeletions = new Set(secondChanges.filter((row) => row.op === 'delete' && isOwn(row)).map(placeOf));
+    const deleted = [...secondChanges, ...(second?.expiring ?? [])].filter(({ op }) => op === 'delete');
+    this.#ownDeletions = new Set(deleted.filter(isOwn).map(placeOf));
     const classified = this.classify({ changes: second?.changes ?? [], varying: [], expiring: second?.expiring ?? [] });
     [this.effect, this.hasExpiring] = [
       classified.changes,
@@ -313,10 +314,8 @@ export class NormalOutcome {
       if (row.op === 'update' && this.#steady.has(cellKey(row, name, cell))) return cell;
       if (this.#volatile.has(column)) return null;
       const { masked: _, ...unmasked } = cell;
-      return this.#stamps.compared(
-        column,
-        row.op === 'insert' && this.#constant.has(column) && cell.masked !== STAMP ? unmasked : cell,
-      );
+      const holdsNoId = row.op === 'insert' && (this.#constant.has(column) || isCounter(row, this.calls));
+      return this.#stamps.compared(column, holdsNoId && cell.masked !== STAMP ? unmasked : cell);
     }).cells;
   }
 

@@ -9,15 +9,21 @@ export const mayMoveJob = ({ isBlocking, command = null }: Command): boolean =>
 
 const isScript = ({ command }: ExperimentCall): boolean => /^(?:EVAL|FCALL)/.test(command ?? '');
 
+const namesKey = ({ keyword }: ExperimentCall, table: string): boolean =>
+  keyword !== undefined &&
+  table
+    .toLowerCase()
+    .split(/[^a-z_-]+/)
+    .includes(keyword.toLowerCase());
+
+/** Whether these calls add to the key. It then holds an amount, also if that equals the id of a new row. */
+export const isCounter = ({ store, table }: Change, calls: readonly ExperimentCall[]): boolean =>
+  calls.some((call) => call.to === store && /^[HZ]?(?:IN|DE)CR/.test(call.command ?? '') && namesKey(call, table));
+
 /** Whether these calls may write the key, and its first word is none under which they move jobs. A request's script may do either. */
 export function isBesideQueue({ store, table }: Change, writes: readonly ExperimentCall[]): boolean {
   const storeWrites = writes.filter(({ to }) => to === store);
-  const hasWord = ({ keyword }: ExperimentCall): boolean =>
-    keyword !== undefined &&
-    table
-      .toLowerCase()
-      .split(/[^a-z_-]+/)
-      .includes(keyword.toLowerCase());
+  const hasWord = (call: ExperimentCall): boolean => namesKey(call, table);
   const { moving = [], others = [] } = Object.groupBy(storeWrites, (call) =>
     mayMoveJob(call) && (call.isJob || !isScript(call)) ? 'moving' : 'others',
   );
