@@ -60,3 +60,36 @@ test('a retest names the faults that a partial fix has cleared', async () => {
   );
   expect(retestLines(withFixes(before.report, before.report))).toEqual([]);
 });
+
+test.each([
+  ['with its key', 'fine', true],
+  ['without a key', 'weak', false],
+])('a worker that settles a pending refund %s is %s', async (_, state, hasKey) => {
+  const settle = async (process: Process, id: number, token: string): Promise<void> => {
+    await process.charge(900, hasKey ? token : undefined);
+    await process.sql.update('refunds', id, () => ({ status: 'paid' }));
+  };
+  const sweep = async (process: Process): Promise<void> => {
+    for (const { id, status, token, at } of await process.sql.select('refunds'))
+      if (status === 'pending' && Number(at) < process.now() - 5_000) await settle(process, Number(id), String(token));
+  };
+  const application: Application = {
+    tables: { refunds: [] },
+    routes: {
+      async [ROUTE](process) {
+        const token = process.uuid();
+        const id = await process.sql.insert('refunds', { status: 'pending', token, at: process.now() });
+        await settle(process, id, token).catch(() => undefined);
+      },
+    },
+    loops: {
+      worker: [
+        async (process) => {
+          for (;;) await process.sleep(3_000).then(() => sweep(process).catch(() => undefined));
+        },
+      ],
+    },
+  };
+  const { cut } = statesOf((await simulate(application, { faults: ['cut'] })).report)[ROUTE] ?? {};
+  expect(cut).toBe(state);
+});

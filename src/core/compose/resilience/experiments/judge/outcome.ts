@@ -27,8 +27,26 @@ function polledIn(normals: readonly NormalOutcome[], { calls }: Experiment): Set
   return new Set(byPlace.flatMap(([place, group]) => (!changedPlaces.has(place) && arePolls(group) ? place : [])));
 }
 
+/** A worker may make a call in place of the request, or once more. To its receiver, that is the same call. */
+function withUsualCallers(normals: readonly NormalOutcome[], calls: readonly ExperimentCall[]): ExperimentCall[] {
+  const counted = normals.flatMap((normal) => normal.counted);
+  const isKnown = (call: ExperimentCall): boolean =>
+    normals.some(
+      (normal) =>
+        normal.isPoll(call) ||
+        normal.repeats.some((repeat) => repeat.calls.some((made) => callKey(made) === callKey(call))),
+    );
+  return calls.map((call) => {
+    const usual = counted.find(({ to, port, name }) => to === call.to && port === call.port && name === call.name);
+    return usual === undefined || usual.from === call.from || isKnown(call) ? call : { ...call, from: usual.from };
+  });
+}
+
 function servedIn(normals: readonly NormalOutcome[], experiment: Experiment): Outcome['served'] {
-  const calls = experiment.calls.filter(({ isUnserved }) => !isUnserved);
+  const calls = withUsualCallers(
+    normals,
+    experiment.calls.filter(({ isUnserved }) => !isUnserved),
+  );
   const [made, served] = [Map.groupBy(calls, callKey), new Map<string, Served>()];
   for (const [key, [first, ...rest]] of Map.groupBy(
     normals.flatMap(({ counted }) => counted),

@@ -222,7 +222,7 @@ export function patienceMs(
     if (hasQueuedJob(normal, experiment)) return hasWaited ? Math.max(briefMs, JITTER * slowestRecoveryMs) : longMs;
     if (hasWaited) return briefMs;
     // A sweep may complete or undo what a row in another state records.
-    if (kind === 'partial-write' && differences.some(isOtherState)) return longMs;
+    if (differences.some(isOtherState)) return longMs;
     if (hasJobs(normal) && (hasTraces || usesBroker(normal) || (isKill && mayHaveStoredJob(normal, experiment))))
       return longMs;
     // A sweep may queue a job that its request could not.
