@@ -97,6 +97,7 @@ test("each element is a row, and a queue's other items do not change", async () 
     store: 'db',
     table: 'order:*',
     key: ['key', 'field'],
+    ttlMs: expect.any(Number),
     before: null,
     after: { key: 'order:17', field: 'units', value: 2, expires: true },
   });

@@ -61,10 +61,11 @@ test('a retest names the faults that a partial fix has cleared', async () => {
   expect(retestLines(withFixes(before.report, before.report))).toEqual([]);
 });
 
+// A lost response to the INSERT leaves a failed request's pending row, which is shown for review.
 test.each([
-  ['with its key', 'fine', true],
+  ['with its key', 'review', true],
   ['without a key', 'weak', false],
-])('a worker that settles a pending refund %s is %s', async (_, state, hasKey) => {
+])('a worker that settles a pending refund %s gets %s', async (_, state, hasKey) => {
   const settle = async (process: Process, id: number, token: string): Promise<void> => {
     await process.charge(900, hasKey ? token : undefined);
     await process.sql.update('refunds', id, () => ({ status: 'paid' }));
