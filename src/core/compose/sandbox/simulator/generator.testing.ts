@@ -40,6 +40,7 @@ export function generateDesign(seed: number): Design {
     backoffMs: pick([100, 500, 2_000, 8_000, 20_000]) ?? 0,
   };
   // Without a new order, a second request would charge for a record that is paid. The oracle would take that for intended.
-  const needsOrder = design.extras?.includes('charge') && design.steps.includes('state');
+  const needsOrder =
+    design.extras?.includes('charge') && design.steps.some((step) => step === 'state' || step === 'fee');
   return needsOrder ? { ...design, steps: [...new Set([...design.steps, 'line' as const])] } : design;
 }
