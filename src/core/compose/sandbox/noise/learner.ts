@@ -1,6 +1,6 @@
 /** Learns a write's normal outcome from plain repeats, and from a wait without any request. */
 import { placeOf } from '../../resilience/experiments/model/places.ts';
-import { mayHaveExpired } from '../../resilience/experiments/noise/handovers.ts';
+import { mayAwaitPoll, mayHaveExpired } from '../../resilience/experiments/noise/handovers.ts';
 import {
   awaitingMs,
   expectedLateMs,
@@ -107,7 +107,9 @@ export class Learner {
     const awaitsCleanup = !drained && mayHaveExpired(first.changes, pollsOf(bench));
     const jobsMs = hasJobs(alone) ? Math.max(POLL_PERIOD_MS, first.lateMs) : 0;
     const idleMs = Math.max(this.#hasNoJobs(write) ? 0 : this.#idleMs, jobsMs, awaitsCleanup ? SLOW_PERIOD_MS : 0);
-    const idle = await this.#tester.attempt({ write, sent: [] }, () => idleMs);
+    const idle = await this.#tester.attempt({ write, sent: [] }, (draft) =>
+      Math.max(idleMs, mayAwaitPoll(alone, draft) ? POLL_PERIOD_MS : 0),
+    );
     // An earlier write's job was still pending when the state was saved, or a row of it has expired since.
     const hasExpired = awaitsCleanup && (await bench.stores.changes()).some(({ after }) => after === null);
     if (hasExpired || (!drained && idle.lateMs > 0)) {

@@ -135,3 +135,30 @@ test('a time in a column of settings is no time of last use', async () => {
   const application = applicationOf({ steps: ['option'], defect: 'autocommit' });
   expect(statesOf((await simulate(application, { faults: ['kill'] })).report)[ROUTE]).toEqual({ kill: 'review' });
 });
+
+test.each([700, 1_900])(
+  'an earlier entry that a poll takes after %i ms is no change of the next write',
+  async (periodMs) => {
+    const poll = async (process: Process) => {
+      for (;;) {
+        await process.sleep(periodMs);
+        await process.redis('LPOP', 'jobs', (redis) => redis.delete('jobs')).catch(ignore);
+      }
+    };
+    const checkout = async (process: Process) => {
+      await process.sleep(2_000);
+      await order(process);
+      await process.redis('SET', 'seen', (redis) => redis.set('seen:1', 1, 1_000)).catch(ignore);
+      return 200;
+    };
+    const enqueue = (process: Process) =>
+      process.redis('LPUSH', 'jobs', (redis) => redis.push('jobs', 1)).then(() => 200);
+    const application = {
+      tables: { orders: [] },
+      routes: { 'POST /jobs': enqueue, [ROUTE]: checkout },
+      loops: { worker: [poll] },
+    };
+    const { report } = await simulate(application, { faults: ['cut'] });
+    expect(statesOf(report)[ROUTE]).toEqual({ cut: 'fine' });
+  },
+);

@@ -5,6 +5,7 @@
 import type { Change, Experiment, ExperimentCall } from '../../recording/experiment-events.ts';
 import { placeOf, placeUsedBy, tableOf } from '../model/places.ts';
 import { callKey, endsTransaction, isDelete, isInsert, isUpdate, isWrite } from '../model/calls.ts';
+import type { NormalOutcome } from './normal-outcome.ts';
 
 const storedIn = (changes: readonly Change[], place: string): number =>
   changes.filter((row) => row.op !== 'delete' && placeOf(row) === place).length;
@@ -67,4 +68,14 @@ export function withoutExpired(
   const cleaned = polls.filter((poll) => isDelete(poll) && writeCalls.every((call) => removesNothing(call, poll)));
   const places = new Set(cleaned.map(placeUsedBy));
   return changes.filter((row) => row.op !== 'delete' || !places.has(placeOf(row)));
+}
+
+/**
+ * Whether the plain repeat has lost a key beside a queue that the idle project has not lost so far. It may be an entry of an earlier
+ * write, which the next poll takes.
+ */
+export function mayAwaitPoll(normal: NormalOutcome, idle: Pick<Experiment, 'changes'>): boolean {
+  const deletedIn = (changes: readonly Change[]): string[] =>
+    changes.flatMap((row) => (row.op === 'delete' && normal.isQueue(row.store) ? placeOf(row) : []));
+  return deletedIn(normal.model?.changes ?? []).some((place) => !deletedIn(idle.changes).includes(place));
 }
