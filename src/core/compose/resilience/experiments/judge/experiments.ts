@@ -3,7 +3,7 @@ import type { RecordedEvent } from '../../recording/events.ts';
 import type { Experiment, ExperimentPlan } from '../../recording/experiment-events.ts';
 import type { Difference } from '../model/differences.ts';
 import { placeOf } from '../model/places.ts';
-import { ExperimentIndex } from '../noise/experiment-index.ts';
+import { ExperimentIndex, type Recorded } from '../noise/experiment-index.ts';
 import { caseOf } from './allowed.ts';
 import { damageOf, type Damage } from './damage.ts';
 import { judge } from './judge.ts';
@@ -32,7 +32,7 @@ export const retryOf = ({ write, action }: ExperimentPlan): ExperimentPlan => ({
 export class Experiments extends ExperimentIndex {
   /** By write, its experiments from before its late job was known. */
   readonly superseded = new Map<number, Experiments>();
-  /** By learned write, until there is more to compare with. */
+  /** By the write whose state they start from, until there is more to compare with. */
   readonly #judgements = new Map<number, WeakMap<Experiment, Judgement>>();
 
   override add(event: RecordedEvent): void {
@@ -44,7 +44,15 @@ export class Experiments extends ExperimentIndex {
     super.add(event);
     if (event.type === 'background' || event.type === 'write-relearned') this.#judgements.clear();
     if (event.type === 'experiment' && (this.faultOf(event) === null || !event.action || event.action.isRetried))
-      this.#judgements.delete(this.parentOf(event.write));
+      this.#forgetJudgements(event);
+  }
+
+  /** A variant's reference concerns only that variant. That of a learned write, or of a read in its place, concerns all of them. */
+  #forgetJudgements(reference: Recorded): void {
+    const parent = this.parentOf(reference.write);
+    const concernsAll = parent === reference.write || this.readsInPlaceOf(parent).includes(reference);
+    for (const write of this.#judgements.keys())
+      if (concernsAll ? this.parentOf(write) === parent : write === reference.write) this.#judgements.delete(write);
   }
 
   protected override noteJobTables(experiment: Experiment): boolean {
@@ -55,7 +63,7 @@ export class Experiments extends ExperimentIndex {
 
   judge(experiment: Experiment): Judgement {
     this.noteJobTables(experiment);
-    const write = this.parentOf(experiment.write);
+    const { write } = experiment;
     const judgement = this.#judgements.get(write)?.get(experiment) ?? this.#judgeAnew(experiment);
     this.#judgements.set(write, (this.#judgements.get(write) ?? new WeakMap()).set(experiment, judgement));
     return judgement;

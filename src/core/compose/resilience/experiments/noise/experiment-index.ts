@@ -62,7 +62,7 @@ export class ExperimentIndex {
     else if (event.type === 'experiment') {
       this.#all.set(event.write, [...this.from(event.write), event]);
       if (event.action === undefined || event.action.type === 'read-around' || event.action.isProbe)
-        this.#normals.delete(this.parentOf(event.write));
+        this.#normals.delete(event.write);
       this.noteJobTables(event);
     }
   }

@@ -308,14 +308,14 @@ export class NormalOutcome {
   }
 
   #comparedCellsOf(row: Change, volatile: ReadonlySet<string>): Change['cells'] {
+    const isCount = row.op === 'insert' && this.setting.keyStores.includes(row.store) && isCounter(row, this.calls);
     return mapCells(this.#outlineOf(row), (name, cell) => {
       const column = columnOf(row, name);
       if (volatile.has(column)) return null;
       if (row.op === 'update' && this.#steady.has(cellKey(row, name, cell))) return cell;
       if (this.#volatile.has(column)) return null;
-      const { masked: _, ...unmasked } = cell;
-      const holdsNoId = row.op === 'insert' && (this.#constant.has(column) || isCounter(row, this.calls));
-      return this.#stamps.compared(column, holdsNoId && cell.masked !== STAMP ? unmasked : cell);
+      const holdsNoId = isCount || (row.op === 'insert' && this.#constant.has(column));
+      return this.#stamps.compared(column, holdsNoId ? unmasked(cell) : cell);
     }).cells;
   }
 
@@ -350,6 +350,12 @@ function mapCells(row: Change, map: (name: string, cell: ChangedCell) => Changed
     if (mapped !== null) cells[name] = mapped;
   }
   return { ...row, cells };
+}
+
+function unmasked(cell: ChangedCell): ChangedCell {
+  if (cell.masked === undefined || cell.masked === STAMP) return cell;
+  const { masked: _, ...rest } = cell;
+  return rest;
 }
 
 const backgroundKey = (change: Change, column?: string): string =>
