@@ -7,7 +7,7 @@ export const CHECK_MS = 4_000;
 const SHARED_MS_MIN = 120_000;
 /** Their gates share one thread. */
 const USEFUL_COPIES_MAX = 4;
-/** With one core each, two copies slow each other so much that they save nothing. */
+/** With one core each, two copies slow each other so much that they save little. */
 const CORES_PER_COPY = 2;
 /** The taps and the clients of one copy. */
 const HELPER_BYTES = 400 * 1_048_576;
