@@ -18,6 +18,7 @@ import { lagMsOf } from '../../resilience/experiments/cases/replicas.ts';
 import { queuesJob } from '../../resilience/experiments/noise/queue-entries.ts';
 import { addsCause, checkOf, isConfirmed, repeatsCut } from '../../resilience/experiments/judge/confirmation.ts';
 import { isSameCause, isSameSighting, type Cause } from '../../resilience/experiments/model/write-row.ts';
+import { outcomeRankOf } from '../../resilience/experiments/report/harm.ts';
 import { message } from '../../resilience/message.ts';
 import type { RecordedEvent } from '../../resilience/recording/events.ts';
 import type { Experiment, ExperimentPlan, WriteFault } from '../../resilience/recording/experiment-events.ts';
@@ -61,7 +62,7 @@ export class Tester {
   readonly #context: Context;
   readonly #references: References;
   /** The wrong outcomes that are confirmed. */
-  #confirmed: { write: number; check: string; cause: Cause }[] = [];
+  #confirmed: { write: number; check: string; cause: Cause; rank: number }[] = [];
   readonly #queue: ExperimentQueue;
   readonly #waits: Waits;
   readonly #postponement: Postponement;
@@ -259,7 +260,8 @@ export class Tester {
     if (!isWrong()) return false;
     await this.#repeatWithControl(plan, suspect);
     if (isConfirmed(experiments, suspect))
-      this.#confirmed.push(...experiments.causesOf(suspect).map((cause) => ({ write, check, cause })));
+      for (const cause of experiments.causesOf(suspect))
+        this.#confirmed.push({ write, check, cause, rank: outcomeRankOf(experiments.judge(suspect), cause) });
     else this.#waits.forget(suspect, this.#context.experiments.causesOf(suspect));
     return true;
   }
@@ -289,13 +291,14 @@ export class Tester {
     await this.#run({ write, sent: [write] }, 'brief');
   }
 
-  /** Whether the report already has all that is wrong with it. */
+  /** Whether the report already has all that is wrong with it, and an example that does as much harm. */
   #isListed(experiment: Experiment): boolean {
     const { experiments } = this.#context;
     const ofCheck = this.#confirmed.filter(({ check }) => check === checkOf(experiments, experiment));
-    return experiments
-      .causesOf(experiment)
-      .every((cause) => ofCheck.some((confirmed) => isSameSighting(cause, confirmed.cause)));
+    return experiments.causesOf(experiment).every((cause) => {
+      const rank = outcomeRankOf(experiments.judge(experiment), cause);
+      return ofCheck.some((confirmed) => isSameSighting(cause, confirmed.cause) && confirmed.rank <= rank);
+    });
   }
 
   /** A fault can miss its call by chance, or because an earlier experiment has left a service stuck. */

@@ -162,3 +162,29 @@ test.each([700, 1_900])(
     expect(statesOf(report)[ROUTE]).toEqual({ cut: 'fine' });
   },
 );
+
+const move = ({ sql }: Process, id: number, by: number) =>
+  sql.update('wallets', id, (row) => ({ cents: Number(row['cents']) + by }));
+const wallets = [1, 2].map((id) => ({ id, cents: 100, source: 'none' }));
+
+test('a finding shows the lost money, although the cut of a later statement came first', async () => {
+  const transfer = async (process: Process) => {
+    await move(process, 1, -7);
+    await move(process, 2, 7);
+    await order(process);
+  };
+  expect((await cut(routeOf(transfer, { tables: { wallets, orders: [] } }))).harms).toContain(
+    'wallets.cents is 7 too low',
+  );
+});
+
+test('a finding shows the missing row, and not a failure that has kept only a setting', async () => {
+  const purchase = async (process: Process) => {
+    await process.sql.update('wallets', 2, () => ({ source: 'card' }));
+    await move(process, 1, -7);
+    await order(process);
+  };
+  expect((await cut(routeOf(purchase, { tables: { wallets, orders: [] } }))).harms).toContain(
+    'orders is missing an entry',
+  );
+});

@@ -20,6 +20,8 @@ export type Judgement = Verdict & {
   damage: Damage | null;
   /** What else differs. It may show that a job is still pending. */
   remarks: Difference[];
+  /** For a request that has failed, what it has changed nevertheless. */
+  kept: Difference[] | undefined;
   needsRetry: boolean;
 };
 
@@ -86,7 +88,8 @@ export class Experiments extends ExperimentIndex {
       ...judged.pending,
     ];
     const remarks = allDifferences.filter((difference) => !differences.includes(difference));
-    return { ...verdict, kind: damage?.kind ?? null, damage, differences, remarks, needsRetry: isOpen && !retry };
+    const kept = judged.comparisons.find(({ isNothing }) => isNothing)?.differences;
+    return { ...verdict, kind: damage?.kind ?? null, damage, differences, remarks, kept, needsRetry: isOpen && !retry };
   }
 
   /** Whether it retries a request whose outcome was weak already. That one has the finding. */

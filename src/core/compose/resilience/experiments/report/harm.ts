@@ -1,8 +1,9 @@
 /** What the application's user loses through a weak spot, by the worst of its differences. Pure. */
 import { message, type ResilienceMessage } from '../../message.ts';
+import type { Judgement } from '../judge/experiments.ts';
 import { columnOf, type Difference } from '../model/differences.ts';
 import { placeOf } from '../model/places.ts';
-import type { WriteWeakness } from '../model/write-row.ts';
+import type { Cause, WriteWeakness } from '../model/write-row.ts';
 
 /** By how much a number has moved further than it should. 0 for any other difference. */
 function excessOf(difference: Difference): number {
@@ -21,6 +22,13 @@ const rankOf = (difference: Difference): number =>
       : 2;
 
 export const harmRankOf = (differences: readonly Difference[]): number => Math.min(3, ...differences.map(rankOf));
+
+/** A failed request may do everything or nothing, so its outcome is only as bad as the lesser departure from those. */
+export const outcomeRankOf = ({ differences, kept }: Judgement, { places }: Cause): number =>
+  Math.max(
+    harmRankOf(differences.filter((difference) => places.includes(placeOf(difference)))),
+    kept ? harmRankOf(kept) : 0,
+  );
 
 /** Undefined if only the responses were wrong. */
 export function harmOf({ kind, places, differences, lost }: WriteWeakness): ResilienceMessage | undefined {

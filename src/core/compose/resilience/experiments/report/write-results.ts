@@ -26,7 +26,7 @@ import { changesOf, meetsOutcome } from '../noise/steps.ts';
 import { varyingCallsOf } from '../noise/varying-statements.ts';
 import { assumptionsOf, gapsOf } from './assumptions.ts';
 import { coverageOf } from './conditions.ts';
-import { harmRankOf } from './harm.ts';
+import { outcomeRankOf } from './harm.ts';
 import { raceReviewsOf } from './race-reviews.ts';
 import { commandOf, nameOf, weaknessOf, whenOf } from './weaknesses.ts';
 
@@ -77,10 +77,7 @@ function weaknessesIn(experiments: Experiments, { own, runMs }: Check): WriteWea
   const sightings = all.filter(({ experiment }) => isConfirmed(experiments, experiment));
   const isAlike = (a: Sighting, b: Sighting): boolean =>
     isSameSighting(a.cause, b.cause) && checkOf(experiments, a.experiment) === checkOf(experiments, b.experiment);
-  const rankOf = ({ experiment, cause }: Sighting): number =>
-    harmRankOf(
-      experiments.judge(experiment).differences.filter((difference) => cause.places.includes(placeOf(difference))),
-    );
+  const rankOf = ({ experiment, cause }: Sighting): number => outcomeRankOf(experiments.judge(experiment), cause);
   return sightings
     .filter((sighting) => sightings.find((candidate) => isAlike(sighting, candidate)) === sighting)
     .map((first) =>
