@@ -1,4 +1,5 @@
 /** Runs the experiments without a fault that the verdict on a suspect outcome needs. */
+import { isOtherTime } from '../../resilience/experiments/model/differences.ts';
 import { isFollowUp, isInterruption, isRace } from '../../resilience/experiments/model/plans.ts';
 import type { Experiment, ExperimentPlan } from '../../resilience/recording/experiment-events.ts';
 import type { Context, Tester } from './tester.ts';
@@ -45,11 +46,14 @@ export class References {
       await this.#repeatUpTo(runs, suspect);
   }
 
-  /** Whether only values of new rows differ. A few runs may have agreed on a random one. */
+  /** Whether only times, and values of new rows, differ. A few runs may have agreed on a random one. */
   #mayDifferByChance(suspect: Experiment): boolean {
     const { differences, reviews } = this.#context.experiments.judge(suspect);
     const all = [...differences, ...reviews.map(({ difference }) => difference)];
-    return all.length > 0 && all.every(({ op, type }) => op === 'insert' && type === 'value');
+    return (
+      all.length > 0 &&
+      all.every((difference) => isOtherTime(difference) || (difference.op === 'insert' && difference.type === 'value'))
+    );
   }
 
   async #repeatUpTo(runs: number, suspect: Experiment): Promise<void> {

@@ -4,6 +4,7 @@ import { planKey, type Recorded } from '../../resilience/experiments/noise/exper
 import { retryOf, type Experiments } from '../../resilience/experiments/judge/experiments.ts';
 import type { NormalOutcome } from '../../resilience/experiments/noise/normal-outcome.ts';
 import { isWrite } from '../../resilience/experiments/model/calls.ts';
+import { isOtherTime } from '../../resilience/experiments/model/differences.ts';
 import { succeedsOtherwise } from '../../resilience/experiments/judge/other-successes.ts';
 import {
   acknowledgementMs,
@@ -361,6 +362,9 @@ export class Tester {
       const plain = await this.attempt({ write, sent: [write] }, patience);
       bench.services.hasRestarted = false;
       const { isAcknowledged = false, status = null } = plain.responses[0] ?? {};
+      const { differences, remarks } = experiments.judge(plain);
+      // As a further repeat, it shows that those times vary.
+      if (isAcknowledged && differences.length > 0 && [...differences, ...remarks].every(isOtherTime)) this.keep(plain);
       const isNormal = isAcknowledged && experiments.judge(plain).kind === null;
       if (isNormal) bench.services.noteWorking(plain.calls.map(({ from }) => from));
       else await bench.clock.sleep(PAUSE_MS);

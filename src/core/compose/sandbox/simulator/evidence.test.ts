@@ -188,3 +188,24 @@ test('a finding shows the missing row, and not a failure that has kept only a se
     'orders is missing an entry',
   );
 });
+
+test.each([
+  ['seconds', (ms: number) => Math.floor(ms / 1_000)],
+  ['text', (ms: number) => new Date(ms).toISOString().slice(0, 19)],
+])('a time in %s varies, although both plain repeats of a quick write fall into one second', async (_, timeOf) => {
+  const stamp = (process: Process) =>
+    process
+      .transaction(async (sql) => {
+        await sql.update('users', 1, (row) => ({ visits: Number(row['visits']) + 1, updated: timeOf(process.now()) }));
+        await sql.insert('orders', { cents: 900 });
+      })
+      .then(() => 200);
+  const routes = ['a', 'b', 'c', 'd'].map((name) => `POST /${name}`);
+  const { report } = await simulate({
+    tables: { orders: [], users: [{ id: 1, visits: 0, updated: timeOf(Date.UTC(2026, 0)) }] },
+    routes: Object.fromEntries(routes.map((route) => [route, stamp])),
+  });
+  expect(Object.values(statesOf(report)).map((states) => [states['cut'], states['twice']])).toEqual(
+    routes.map(() => ['fine', 'fine']),
+  );
+});

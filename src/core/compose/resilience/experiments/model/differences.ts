@@ -31,6 +31,10 @@ export const isOtherState = (difference: Difference): boolean =>
   Boolean(difference.expected?.isLabel && difference.seen?.isLabel) &&
   !(difference.expected?.isNumbered && difference.seen?.isNumbered && !isStateName(difference.column));
 
+/** Two runs may have agreed on a time of low resolution by chance. */
+export const isOtherTime = (difference: Difference): boolean =>
+  difference.column !== undefined && difference.expected?.isTime === true && difference.seen?.isTime === true;
+
 /** A retry gets new ids, so a value also matches if it differs only in those. */
 const isSame = (a: ChangedCell | undefined, b: ChangedCell | undefined): boolean =>
   a?.to === b?.to || (a?.masked !== undefined && a.masked === b?.masked);

@@ -2,7 +2,7 @@
 import { destinationFilter } from '../../destination-filter.ts';
 import type { EventOf } from '../../recording/events.ts';
 import type { Change, ChangedCell, Experiment, ExperimentCall, Point } from '../../recording/experiment-events.ts';
-import { columnOf, differencesOf, STAMP, volatileColumns, type Difference } from '../model/differences.ts';
+import { columnOf, differencesOf, isOtherTime, STAMP, volatileColumns, type Difference } from '../model/differences.ts';
 import { placeOf, placeUsedBy } from '../model/places.ts';
 import { Interchangeable } from './interchangeable.ts';
 import { withoutIdlePolls } from './idle-polls.ts';
@@ -140,7 +140,10 @@ export class NormalOutcome {
       ...this.completeRepeats.slice(2).map(({ changes }) => this.#generalized(changes)),
     ];
     // A number that differs in a later repeat is evidence against that repeat, and stays compared.
-    const later = all.slice(2).flatMap((changes) => differencesOf(firstChanges, changes).filter(isOtherText));
+    const later = all
+      .slice(2)
+      .flatMap((changes) => differencesOf(firstChanges, changes))
+      .filter((difference) => isOtherText(difference) || isOtherTime(difference));
     this.#steady = steadyCellsOf(all);
     this.#varyingInExpiring = new Set(volatileColumns(this.completeRepeats.map(({ expiring = [] }) => expiring)));
     this.#volatile = new Set([
