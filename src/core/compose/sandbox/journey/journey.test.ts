@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { updated } from '../../resilience/experiments/experiments.testing.ts';
 import { Catalog } from '../calls/catalog.ts';
-import type { Gates, SeenCall } from '../calls/gates.ts';
+import { inProcessCall, pastCall, type Gates, type SeenCall } from '../calls/gates.ts';
 import { Journey } from './journey.ts';
 import { writesOf } from './learned-writes.ts';
 import { capturedOf } from './smoke-test.testing.ts';
@@ -87,4 +87,15 @@ test('a worker waits for the response to the request that has queued its job', a
   respond();
   expect(await held).toBe('pass');
   await journey.end();
+});
+
+test('a write settles if its statements to SQLite are seen while the next GET is being served', async () => {
+  const [stores, gates] = [{ stores: [], changes: async () => [], save: async () => 0 }, quietGates()];
+  const journey = new Journey({ stores: stores as never, clock: systemClock() }, gates, 0, () => undefined);
+  const entry = (role: string, ended: Promise<void>) =>
+    ({ isEntry: true, call: { role }, callee: 'app', ended }) as SeenCall;
+  await gates.decide(entry('write', Promise.resolve()));
+  await gates.decide(entry('read', new Promise(() => undefined)));
+  gates.catchUp = async () => void (await gates.decide(pastCall(inProcessCall('app', 'app.db', 'INSERT stars'), 0)));
+  await expect.poll(() => journey.steps[0]?.ownCalls).toMatchObject([{ command: 'INSERT stars' }]);
 });

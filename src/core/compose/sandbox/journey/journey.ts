@@ -4,6 +4,7 @@
  */
 import { isStateName } from '#protocol/row-state.ts';
 import type { RowChange } from '#protocol/store-changes.ts';
+import { isInProcess } from '../../resilience/experiments/model/calls.ts';
 import { columnOf } from '../../resilience/experiments/model/differences.ts';
 import { isEnum, WORD } from '../../resilience/experiments/model/encode.ts';
 import { placeOf, placeUsedBy } from '../../resilience/experiments/model/places.ts';
@@ -195,8 +196,9 @@ export class Journey {
       this.#openReads.add(seen);
       seen.ended.then(() => this.#openReads.delete(seen)).catch(() => undefined);
     }
-    // What a GET stores is no part of the write before it.
-    if (this.#settling && call.role === 'write' && [...this.#openReads].some(({ callee }) => callee === seen.caller)) {
+    // What a GET stores is no part of the write before it. A call to SQLite has been served, and that write waits to see it.
+    const isOfRead = !isInProcess(call) && [...this.#openReads].some(({ callee }) => callee === seen.caller);
+    if (this.#settling && call.role === 'write' && isOfRead) {
       this.#settling.isInterrupted = true;
       return this.#settling.saved.then(() => this.#log(seen));
     }
