@@ -96,6 +96,8 @@ test('a write settles if its statements to SQLite are seen while the next GET is
     ({ isEntry: true, call: { role }, callee: 'app', ended }) as SeenCall;
   await gates.decide(entry('write', Promise.resolve()));
   await gates.decide(entry('read', new Promise(() => undefined)));
-  gates.catchUp = async () => void (await gates.decide(pastCall(inProcessCall('app', 'app.db', 'INSERT stars'), 0)));
+  gates.catchUp = async () => {
+    await gates.decide(pastCall(inProcessCall('app', 'app.db', 'INSERT stars'), 0));
+  };
   await expect.poll(() => journey.steps[0]?.ownCalls).toMatchObject([{ command: 'INSERT stars' }]);
 });

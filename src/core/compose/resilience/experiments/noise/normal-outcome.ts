@@ -139,11 +139,7 @@ export class NormalOutcome {
       secondChanges,
       ...this.completeRepeats.slice(2).map(({ changes }) => this.#generalized(changes)),
     ];
-    // A number that differs in a later repeat is evidence against that repeat, and stays compared.
-    const later = all
-      .slice(2)
-      .flatMap((changes) => differencesOf(firstChanges, changes))
-      .filter((difference) => isOtherText(difference) || isOtherTime(difference));
+    const later = all.slice(2).flatMap((changes) => differencesOf(firstChanges, changes).filter(showsVariation));
     this.#steady = steadyCellsOf(all);
     this.#varyingInExpiring = new Set(volatileColumns(this.completeRepeats.map(({ expiring = [] }) => expiring)));
     this.#volatile = new Set([
@@ -368,5 +364,7 @@ const backgroundKeys = (change: Change): string[] =>
     ? Object.keys(change.cells).map((column) => backgroundKey(change, column))
     : [backgroundKey(change)];
 
-const isOtherText = (difference: Difference): boolean =>
-  difference.type === 'value' && difference.column !== undefined && difference.seen?.by === undefined;
+/** A number that differs in a later repeat is evidence against that repeat, and stays compared, unless it is a time. */
+const showsVariation = (difference: Difference): boolean =>
+  isOtherTime(difference) ||
+  (difference.type === 'value' && difference.column !== undefined && difference.seen?.by === undefined);
