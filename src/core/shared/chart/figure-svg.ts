@@ -1,5 +1,5 @@
 /** Draws a figure as a self-contained SVG: titles, axes, data and a legend. */
-import type { Figure, FigureMark } from './figure.ts';
+import type { Figure, FigureMark, LineFigure } from './figure.ts';
 import { xScaleOf, yScaleOf, type Scale } from './scales.ts';
 import {
   CHARACTER_PX,
@@ -52,6 +52,14 @@ export function figureSvg(figure: Figure, palette = PRINT): string {
   return element('svg', { ...root, role: 'img', 'aria-label': title, ...font }, parts.join(''));
 }
 
+/** A point stands for an interval, so a mark in the first or the last one may lie outside the points. */
+function withNearMarks({ x, marks = [] }: LineFigure): number[] {
+  const [first = 0, second = first + 1, last = first] = [x[0], x[1], x.at(-1)];
+  const step = second - first;
+  const near = marks.map((mark) => mark.x).filter((at) => at >= first - step && at <= last + step);
+  return [...near.filter((at) => at < first), ...x, ...near.filter((at) => at > last)];
+}
+
 function scalesOf(figure: Figure): [Scale, Scale] {
   if (figure.kind === 'heat') {
     const bounds = figure.bands.flatMap(({ low, high }) => [low, high]);
@@ -64,7 +72,7 @@ function scalesOf(figure: Figure): [Scale, Scale] {
     ]),
     ...(figure.limits ?? []).map(({ value }) => value),
   ].filter((value) => value !== null);
-  if (figure.kind === 'lines') return [xScaleOf(figure.x, figure.xScale), yScaleOf(values, figure.yScale)];
+  if (figure.kind === 'lines') return [xScaleOf(withNearMarks(figure), figure.xScale), yScaleOf(values, figure.yScale)];
   const { categories } = figure;
   const every = Math.ceil(categories.length / 12);
   const room = (every * (RIGHT - LEFT)) / categories.length - 4;

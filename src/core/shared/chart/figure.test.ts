@@ -76,3 +76,8 @@ test("a user's name stays text in a picture and in a spreadsheet", () => {
   expect(figureSvg(figure)).not.toContain('\u0001');
   expect(figureCsv(figure).split('\n')[1]).toBe(`"'=1+1,""<script>\u0001",1.235`);
 });
+
+test('a mark within the first or the last interval is drawn, and one far from the data is not', () => {
+  const marks = [-5, -0.4, 2.4, 9].map((x) => ({ x, label: `at ${x}` }));
+  expect(figureSvg({ ...lines([1, 2, 3]), marks } as Figure).match(/at -?[\d.]+/g)).toEqual(['at -0.4', 'at 2.4']);
+});
