@@ -28,8 +28,11 @@ function polledIn(normals: readonly NormalOutcome[], { calls }: Experiment): Set
 }
 
 /** A worker may make a call in place of the request, or once more. To its receiver, that is the same call. */
-function withUsualCallers(normals: readonly NormalOutcome[], calls: readonly ExperimentCall[]): ExperimentCall[] {
-  const counted = normals.flatMap((normal) => normal.counted);
+function withUsualCallers(
+  normals: readonly NormalOutcome[],
+  counted: readonly ExperimentCall[],
+  calls: readonly ExperimentCall[],
+): ExperimentCall[] {
   const isKnown = (call: ExperimentCall): boolean =>
     normals.some(
       (normal) =>
@@ -43,15 +46,14 @@ function withUsualCallers(normals: readonly NormalOutcome[], calls: readonly Exp
 }
 
 function servedIn(normals: readonly NormalOutcome[], experiment: Experiment): Outcome['served'] {
+  const counted = normals.flatMap((normal) => normal.counted);
   const calls = withUsualCallers(
     normals,
+    counted,
     experiment.calls.filter(({ isUnserved }) => !isUnserved),
   );
   const [made, served] = [Map.groupBy(calls, callKey), new Map<string, Served>()];
-  for (const [key, [first, ...rest]] of Map.groupBy(
-    normals.flatMap(({ counted }) => counted),
-    callKey,
-  )) {
+  for (const [key, [first, ...rest]] of Map.groupBy(counted, callKey)) {
     if (first === undefined) continue;
     const madeCalls = made.get(key) ?? [];
     const count = timesServed(normals, [first, ...rest], madeCalls);
